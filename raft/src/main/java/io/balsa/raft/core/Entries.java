@@ -1,10 +1,16 @@
 package io.balsa.raft.core;
 
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 
-/** An immutable list of entries that knows their total size, so that limits of bytes need not add it up again. */
+/**
+ * An immutable list of entries that knows their total size, so that limits of bytes need not add it up again.
+ *
+ * <p>Loops on the way of each command take this type, and go by position. With {@link List} and its iterator, the JVM compiles them again for
+ * each further type of list that they meet.
+ */
 public final class Entries extends AbstractList<LogEntry> implements RandomAccess {
     private static final Entries NONE = new Entries(new LogEntry[0], 0);
 
@@ -47,8 +53,23 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     }
 
     @Override
+    public Object[] toArray() {
+        return Arrays.copyOf(entries, entries.length, Object[].class);
+    }
+
+    /** The total length of all payloads. */
+    public long payloadBytes() {
+        return sizeInBytes - (long) entries.length * LogEntry.OVERHEAD_BYTES;
+    }
+
+    @Override
     public LogEntry get(int position) {
         return entries[position];
+    }
+
+    /** Like {@link #subList}, but of this type: the same list if the range is all of it, otherwise a copy. */
+    public Entries slice(int from, int to) {
+        return from == 0 && to == entries.length ? this : copyOf(subList(from, to));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.balsa.raft.core;
 
-import java.util.List;
-
 /** The follower's side of log replication (section 5.3 of the paper, "AppendEntries RPC" of figure 2). */
 final class Follower {
     private final ServerState server;
@@ -38,7 +36,7 @@ final class Follower {
             reject(request);
             return;
         }
-        appendMissing(request.entries());
+        appendMissing(Entries.copyOf(request.entries()));
         verifiedIndex = Math.max(
                 verifiedIndex, request.prevLogIndex() + request.entries().size());
         log.commitTo(Math.max(log.commitIndex(), Math.min(request.leaderCommit(), verifiedIndex)));
@@ -112,12 +110,12 @@ final class Follower {
      * Appends the entries that the log lacks. If the log already has an entry, that entry and all after it stay: the request
      * may be old, and the log longer by now. Only an entry with another term invalidates the entries after it (section 5.3).
      */
-    private void appendMissing(List<LogEntry> entries) {
+    private void appendMissing(Entries entries) {
         RaftLog log = server.log;
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
             if (!log.contains(entry.index(), entry.term())) {
-                log.append(entries.subList(i, entries.size()));
+                log.append(entries.slice(i, entries.size()));
                 return;
             }
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft.memory;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.storage.LogChecks;
@@ -13,7 +14,7 @@ public final class MemoryLogStorage implements LogStorage {
 
     @Override
     public synchronized void append(List<LogEntry> appended) {
-        LogChecks.checkAppend(appended, firstIndex(), lastIndex());
+        LogChecks.checkAppend(Entries.copyOf(appended), firstIndex(), lastIndex());
         int keep = (int) (appended.get(0).index() - firstIndex);
         entries.subList(keep, entries.size()).clear();
         entries.addAll(appended);

@@ -2,6 +2,7 @@ package io.balsa.raft.network;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.port.DamagedRecordException;
@@ -40,11 +41,8 @@ final class EntriesFrame {
     static ByteBuf encode(ByteBufAllocator allocator, String group, Message.AppendEntries message) {
         byte[] others = Scratch.ofThread().ofAtLeast(maxBytesOfOtherFields(group, message));
         int otherBytes = writeOtherFields(others, group, message);
-        List<LogEntry> entries = message.entries();
-        int entryBytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            entryBytes = Math.addExact(entryBytes, EntryBytes.lengthOf(entries.get(i)));
-        }
+        Entries entries = Entries.copyOf(message.entries());
+        int entryBytes = Math.toIntExact(EntryBytes.lengthOf(entries));
         int size = Math.addExact(1 + MAX_LENGTH_BYTES + otherBytes, entryBytes);
         ByteBuf frame = allocator.ioBuffer(FrameDecoder.LENGTH_BYTES + size);
         boolean isComplete = false;
@@ -52,10 +50,7 @@ final class EntriesFrame {
             frame.writeInt(size).writeByte(TAG);
             writeLength(frame, entryBytes);
             int start = frame.writerIndex();
-            ByteBuffer target = frame.nioBuffer(start, entryBytes);
-            for (int i = 0; i < entries.size(); i++) {
-                EntryBytes.write(entries.get(i), target);
-            }
+            EntryBytes.write(entries, frame.nioBuffer(start, entryBytes));
             frame.writerIndex(start + entryBytes).writeBytes(others, 0, otherBytes);
             isComplete = true;
             return frame;

@@ -1,10 +1,12 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.LogEntry;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -28,6 +30,40 @@ public final class EntryBytes {
     /** The number of bytes of an entry. */
     public static int lengthOf(LogEntry entry) {
         return OVERHEAD_BYTES + entry.payload().length;
+    }
+
+    /** The number of bytes of all entries. */
+    public static long lengthOf(Entries entries) {
+        return (long) entries.size() * OVERHEAD_BYTES + entries.payloadBytes();
+    }
+
+    /**
+     * Splits entries into consecutive parts of a limited size. A larger entry is a part by itself.
+     *
+     * @param addedBytes what each entry counts beside its own bytes
+     */
+    public static void split(Entries entries, long maxBytes, int addedBytes, Consumer<Entries> parts) {
+        int from = 0;
+        if (lengthOf(entries) + (long) entries.size() * addedBytes > maxBytes) {
+            long bytes = 0;
+            for (int i = 0; i < entries.size(); i++) {
+                long more = (long) lengthOf(entries.get(i)) + addedBytes;
+                if (i > from && bytes + more > maxBytes) {
+                    parts.accept(entries.slice(from, i));
+                    from = i;
+                    bytes = 0;
+                }
+                bytes += more;
+            }
+        }
+        parts.accept(entries.slice(from, entries.size()));
+    }
+
+    /** Writes entries one after the other, like {@link #write(LogEntry, ByteBuffer)}. */
+    public static void write(Entries entries, ByteBuffer target) {
+        for (int i = 0; i < entries.size(); i++) {
+            write(entries.get(i), target);
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.EntryBytes;
@@ -38,22 +39,14 @@ final class EncryptedLogStorage implements LogStorage {
     }
 
     @Override
-    public void append(List<LogEntry> entries) {
+    public void append(List<LogEntry> appended) {
+        Entries entries = Entries.copyOf(appended);
         LogChecks.checkAppend(entries, firstIndex(), lastIndex());
         LogChecks.checkPayloads(entries, options.maxPayloadBytes());
-        int from = 0;
-        long bytes = EntryCipher.OVERHEAD_BYTES;
-        for (int i = 0; i < entries.size(); i++) {
-            int more = EntryBytes.lengthOf(entries.get(i)) + EntryCipher.OVERHEAD_IN_BATCH_BYTES;
-            // Entries of a shared log are read one by one, and each has the commands of a whole batch.
-            if (i > from && (options.isOfGroups() || bytes + more > BATCH_BYTES)) {
-                log.append(cipher.encrypt(entries.subList(from, i)));
-                from = i;
-                bytes = EntryCipher.OVERHEAD_BYTES;
-            }
-            bytes += more;
-        }
-        log.append(cipher.encrypt(entries.subList(from, entries.size())));
+        // Entries of a shared log are read one by one, and each has the commands of a whole batch.
+        int maxBytes = options.isOfGroups() ? 0 : BATCH_BYTES - EntryCipher.OVERHEAD_BYTES;
+        EntryBytes.split(
+                entries, maxBytes, EntryCipher.OVERHEAD_IN_BATCH_BYTES, batch -> log.append(cipher.encrypt(batch)));
     }
 
     @Override

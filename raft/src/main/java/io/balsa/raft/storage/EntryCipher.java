@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
@@ -56,6 +57,12 @@ final class EntryCipher {
 
     private static final int INITIAL_BUFFER_BYTES = 64 << 10;
 
+    /**
+     * The cipher gets a batch in pieces of this size. The JVM uses the processor's fastest instructions for AES only after some thousand calls,
+     * however many bytes these had. The ciphertext is the same.
+     */
+    private static final int PIECE_BYTES = 1 << 10;
+
     private final DataEncryption encryption;
     /** The keys of runs, by their names. */
     private final Map<ByteBuffer, SecretKeySpec> runs = new ConcurrentHashMap<>();
@@ -97,33 +104,42 @@ final class EntryCipher {
      *
      * @return the entries as they are stored
      */
-    @SuppressWarnings("ReferenceEquality") // The same object of the list.
-    List<LogEntry> encrypt(List<LogEntry> entries) {
-        List<LogEntry> secret = key == null
-                ? List.of()
-                : entries.stream().filter(EntryCipher::isSecret).toList();
+    List<LogEntry> encrypt(List<LogEntry> batch) {
+        Entries entries = Entries.copyOf(batch);
+        Entries secret = key == null ? Entries.copyOf(List.of()) : secretOf(entries);
         if (secret.isEmpty()) {
             return entries;
         }
         number++;
-        LogEntry first = secret.get(0);
-        List<LogEntry> stored = new ArrayList<>(entries.size());
-        for (LogEntry entry : entries) {
-            if (!isSecret(entry)) {
-                stored.add(entry);
-            } else if (entry == first) {
-                stored.add(stored(entry, seal(secret)));
-            } else {
-                int distance = (int) (entry.index() - first.index());
-                stored.add(stored(
-                        entry,
-                        ByteBuffer.allocate(REFERENCE_BYTES)
-                                .putInt(distance)
-                                .putLong(number)
-                                .array()));
+        return stored(entries, secret.get(0).index(), seal(secret));
+    }
+
+    private static Entries secretOf(Entries entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (!isSecret(entries.get(i))) {
+                return Entries.copyOf(
+                        entries.stream().filter(EntryCipher::isSecret).toList());
             }
         }
+        return entries;
+    }
+
+    /** @param sealed the ciphertext of all secret entries, which the first of them gets */
+    private List<LogEntry> stored(Entries entries, long firstIndex, byte[] sealed) {
+        List<LogEntry> stored = new ArrayList<>(entries.size());
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
+            int distance = (int) (entry.index() - firstIndex);
+            stored.add(isSecret(entry) ? stored(entry, distance == 0 ? sealed : reference(distance)) : entry);
+        }
         return stored;
+    }
+
+    private byte[] reference(int distance) {
+        return ByteBuffer.allocate(REFERENCE_BYTES)
+                .putInt(distance)
+                .putLong(number)
+                .array();
     }
 
     private static boolean isSecret(LogEntry entry) {
@@ -134,24 +150,23 @@ final class EntryCipher {
         return new LogEntry(entry.index(), entry.term(), EntryType.NO_OP, entry.timeMillis(), payload);
     }
 
-    private byte[] seal(List<LogEntry> secret) {
-        int length = 0;
-        for (LogEntry entry : secret) {
-            length += EntryBytes.lengthOf(entry);
-        }
+    private byte[] seal(Entries secret) {
+        int length = Math.toIntExact(EntryBytes.lengthOf(secret));
         if (plain.capacity() < length) {
             plain = ByteBuffer.allocate(Math.max(length, 2 * plain.capacity()));
         }
-        plain.clear();
-        for (LogEntry entry : secret) {
-            EntryBytes.write(entry, plain);
-        }
+        EntryBytes.write(secret, plain.clear());
         byte[] sealed = new byte[HEADER_BYTES + length + DataEncryption.TAG_BYTES];
         ByteBuffer.wrap(sealed).put(name).putLong(number);
         try {
             DataEncryption.begin(cipher, Cipher.ENCRYPT_MODE, key, nonce(number));
             cipher.updateAAD(placeOf(secret.get(0)));
-            cipher.doFinal(plain.array(), 0, length, sealed, HEADER_BYTES);
+            int read = 0;
+            int written = HEADER_BYTES;
+            for (; length - read > PIECE_BYTES; read += PIECE_BYTES) {
+                written += cipher.update(plain.array(), read, PIECE_BYTES, sealed, written);
+            }
+            cipher.doFinal(plain.array(), read, length - read, sealed, written);
             return sealed;
         } catch (GeneralSecurityException e) {
             throw new StorageException("entry " + secret.get(0).index() + " can't be encrypted: " + e, e);

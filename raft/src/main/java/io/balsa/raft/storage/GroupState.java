@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.EntryBytes;
@@ -103,7 +104,8 @@ final class GroupState {
         return lastAt;
     }
 
-    void append(List<LogEntry> entries) {
+    void append(List<LogEntry> appended) {
+        Entries entries = Entries.copyOf(appended);
         LogChecks.checkAppend(entries, index().firstIndex(), index().lastIndex());
         LogChecks.checkPayloads(entries, SegmentedLogStorage.MAX_PAYLOAD_BYTES);
         synchronized (this) {
@@ -121,18 +123,7 @@ final class GroupState {
     }
 
     private void append(Placed target, List<LogEntry> entries) {
-        int from = 0;
-        long bytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            int length = EntryBytes.lengthOf(entries.get(i));
-            if (i > from && bytes + length > RECORD_BYTES) {
-                appendRecord(target, entries.subList(from, i));
-                from = i;
-                bytes = 0;
-            }
-            bytes += length;
-        }
-        appendRecord(target, entries.subList(from, entries.size()));
+        EntryBytes.split(Entries.copyOf(entries), RECORD_BYTES, 0, part -> appendRecord(target, part));
     }
 
     private void appendRecord(Placed target, List<LogEntry> entries) {

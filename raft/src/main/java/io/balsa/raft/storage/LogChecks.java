@@ -1,8 +1,8 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
-import java.util.List;
 
 /**
  * Checks the arguments of {@link io.balsa.raft.port.LogStorage}, for all its implementations. A wrong argument is a broken
@@ -12,7 +12,7 @@ public final class LogChecks {
     private LogChecks() {}
 
     /** Entries must be consecutive, and begin at an index of the log or directly after the last one. */
-    public static void checkAppend(List<LogEntry> entries, long firstIndex, long lastIndex) {
+    public static void checkAppend(Entries entries, long firstIndex, long lastIndex) {
         Invariant.check(!entries.isEmpty(), "an append has entries");
         long index = entries.get(0).index();
         Invariant.check(
@@ -20,7 +20,8 @@ public final class LogChecks {
                 "an append begins at most one above the last index: %d, last %d",
                 index,
                 lastIndex);
-        for (LogEntry entry : entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
             Invariant.check(
                     entry.index() == index,
                     "the entries of an append are consecutive: %d, not %d",
@@ -31,7 +32,10 @@ public final class LogChecks {
     }
 
     /** No payload may exceed the limit. */
-    static void checkPayloads(List<LogEntry> entries, int maxBytes) {
+    static void checkPayloads(Entries entries, int maxBytes) {
+        if (entries.payloadBytes() <= maxBytes) {
+            return;
+        }
         for (LogEntry entry : entries) {
             Invariant.check(
                     entry.payload().length <= maxBytes,

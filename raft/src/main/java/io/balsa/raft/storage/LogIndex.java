@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.EntryBytes;
@@ -114,15 +115,20 @@ final class LogIndex {
         lengths[records] = length;
         records++;
         bytes += length;
-        for (LogEntry entry : entries) {
+        appendTermsAndConfigurations(Entries.copyOf(entries));
+        lastIndex = first + entries.size() - 1;
+        if (offsets != null) {
+            appendOffsets(entries);
+        }
+    }
+
+    private void appendTermsAndConfigurations(Entries entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
             appendTerm(entry.index(), entry.term());
             if (entry.type() == EntryType.CONFIGURATION) {
                 configurations.put(entry.index(), entry);
             }
-        }
-        lastIndex = first + entries.size() - 1;
-        if (offsets != null) {
-            appendOffsets(entries);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.EntryBytes;
@@ -56,11 +57,7 @@ final class LogRecord {
 
     /** The length of a record with these entries. */
     static int lengthOf(List<LogEntry> entries) {
-        long length = HEADER_BYTES;
-        for (LogEntry entry : entries) {
-            length += EntryBytes.lengthOf(entry);
-        }
-        return Math.toIntExact(align(length));
+        return Math.toIntExact(align(HEADER_BYTES + EntryBytes.lengthOf(Entries.copyOf(entries))));
     }
 
     private static long align(long length) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.EntryBytes;
 import java.nio.ByteBuffer;
@@ -51,9 +52,7 @@ final class LogRecordEncoder {
                 .putLong(number)
                 .putLong(entries.get(0).index());
         buffer.putInt(checksumFrom(start) ^ salt);
-        for (LogEntry entry : entries) {
-            EntryBytes.write(entry, buffer);
-        }
+        EntryBytes.write(Entries.copyOf(entries), buffer);
         while (buffer.position() < end) {
             buffer.put((byte) 0);
         }

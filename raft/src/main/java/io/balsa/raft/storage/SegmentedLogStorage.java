@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.EntryBytes;
@@ -156,25 +157,15 @@ abstract class SegmentedLogStorage implements LogStorage {
     }
 
     @Override
-    public void append(List<LogEntry> entries) {
+    public void append(List<LogEntry> appended) {
         checkUsable();
+        Entries entries = Entries.copyOf(appended);
         LogChecks.checkAppend(entries, firstIndex(), lastIndex());
         LogChecks.checkPayloads(entries, maxPayloadBytes);
-        int from = 0;
-        long bytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            long entryBytes = EntryBytes.lengthOf(entries.get(i));
-            if (i > from && bytes + entryBytes > SPLIT_BYTES) {
-                appendRecord(entries.subList(from, i));
-                from = i;
-                bytes = 0;
-            }
-            bytes += entryBytes;
-        }
-        appendRecord(entries.subList(from, entries.size()));
+        EntryBytes.split(entries, SPLIT_BYTES, 0, this::appendRecord);
     }
 
-    private void appendRecord(List<LogEntry> entries) {
+    private void appendRecord(Entries entries) {
         int length = LogRecord.lengthOf(entries);
         try {
             if (!writer.hasRoomFor(length)) {

@@ -3,13 +3,18 @@ package io.balsa.raft.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.LogEntry;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EntryBytesTest {
     private static ByteBuffer write(LogEntry... entries) {
@@ -38,6 +43,31 @@ class EntryBytesTest {
         assertThat(EntryBytes.read(bytes, 5)).isEqualTo(first);
         assertThat(EntryBytes.read(bytes, 6)).isEqualTo(second);
         assertThat(bytes.hasRemaining()).isFalse();
+    }
+
+    /** Each entry has 33 bytes beside its payload. */
+    @ParameterizedTest
+    @CsvSource({
+        "300, 0, '[[1, 2, 3, 4]]'",
+        "299, 0, '[[1, 2, 3], [4]]'",
+        "300, 1, '[[1, 2, 3], [4]]'",
+        "100, 0, '[[1, 2], [3], [4]]'",
+        "0, 0, '[[1], [2], [3], [4]]'"
+    })
+    void entriesAreSplitIntoPartsOfALimitedSize(int maxBytes, int addedBytes, String expected) {
+        int[] lengths = {50, 50, 150, 50};
+        Entries entries = Entries.copyOf(IntStream.range(0, lengths.length)
+                .mapToObj(i ->
+                        new LogEntry(i + 1, 1, EntryType.COMMAND, 0, new byte[lengths[i] - EntryBytes.OVERHEAD_BYTES]))
+                .toList());
+        List<Entries> parts = new ArrayList<>();
+        EntryBytes.split(entries, maxBytes, addedBytes, parts::add);
+        assertThat(parts.stream()
+                        .map(part -> part.stream().map(LogEntry::index).toList())
+                        .toList()
+                        .toString())
+                .isEqualTo(expected);
+        assertThat(parts.stream().mapToLong(EntryBytes::lengthOf).sum()).isEqualTo(300);
     }
 
     /** The server must halt then, rather than store or send another command than it has promised to. */

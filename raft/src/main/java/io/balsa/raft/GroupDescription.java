@@ -3,6 +3,8 @@ package io.balsa.raft;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftOptions;
@@ -13,6 +15,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -153,9 +157,23 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         });
     }
 
-    /** Completes the futures of calls. */
-    Executor answers(NetworkThreads threads, Executor callbacks) {
-        return callbacks;
+    /**
+     * Completes the futures of calls. An executor of the application gets each answer as a task of its own.
+     *
+     * @param afterTurn runs an action before the network thread syncs a log, if it does that
+     */
+    Executor answers(NetworkThreads threads, Consumer<Runnable> afterTurn, Executor callbacks) {
+        if (executor.isPresent()) {
+            return callbacks;
+        }
+        return new BatchingExecutor(threads.taskLoop(), afterTurn, batch -> {
+            try {
+                callbacks.execute(batch);
+            } catch (RejectedExecutionException hasEnded) {
+                // The thread of the node may pass on its last answers after the node was closed.
+                ApplicationThreads.shared().execute(batch);
+            }
+        });
     }
 
     /**

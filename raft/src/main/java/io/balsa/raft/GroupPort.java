@@ -10,6 +10,7 @@ import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.Tls;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * The parts that all groups of a process share for calls of the application and of other members.
@@ -28,9 +29,16 @@ record GroupPort(
         Executor executor,
         Executor answers,
         Timer timer) {
-    /** @param parts closes everything that is opened here */
+    /**
+     * @param afterTurn see {@link GroupDescription#answers}
+     * @param parts closes everything that is opened here
+     */
     static GroupPort open(
-            GroupDescription<?> description, NodeIdentity identity, NetworkThreads threads, OpenParts parts) {
+            GroupDescription<?> description,
+            NodeIdentity identity,
+            NetworkThreads threads,
+            Consumer<Runnable> afterTurn,
+            OpenParts parts) {
         Executor callbacks = description.callbacks(parts);
         return new GroupPort(
                 identity.clientAddress(),
@@ -40,7 +48,7 @@ record GroupPort(
                         HostAndPort.parse(identity.clientAddress()).host()),
                 threads,
                 callbacks,
-                description.answers(threads, callbacks),
+                description.answers(threads, afterTurn, callbacks),
                 parts.keep("timer", new ThreadTimer("balsa-timer-" + description.id)));
     }
 }

@@ -66,7 +66,7 @@ final class GroupsHost implements AutoCloseable {
         NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(path -> path.resolve("logs")));
         NodeIdentity identity = data.identity(own.toString());
         NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofNode(description.id.value()));
-        port = GroupPort.open(description, identity, threads, parts);
+        port = GroupPort.open(description, identity, threads, action -> {}, parts);
         transports = parts.keep(
                 "connections",
                 new NettyGroupTransports(

@@ -28,8 +28,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.awaitility.Awaitility;
@@ -179,6 +181,23 @@ class RaftGroupTest {
         });
         assertThat(get(words)).isEqualTo("344");
         assertFails(propose(group, "tea=6")).isInstanceOf(NotAppliedException.class);
+    }
+
+    /** The commands wait for the second member, so their answers come together. */
+    @Test
+    void continuationsOfAnswersThatComeTogetherMayWaitForEachOther() throws Exception {
+        Members members = new Members("n1", "n2");
+        RaftGroup<Words> group = start(members.builder("n1", data).state(Words::new));
+        List<CompletableFuture<byte[]>> answers = IntStream.range(0, 50)
+                .mapToObj(i -> group.propose(command("k" + i + "=" + i)))
+                .toList();
+        Phaser together = new Phaser(answers.size());
+        CompletableFuture<?>[] waiting = answers.stream()
+                .map(answer -> answer.thenRun(together::arriveAndAwaitAdvance))
+                .toArray(CompletableFuture[]::new);
+        start(members.builder("n2", data).state(Words::new));
+        get(CompletableFuture.allOf(waiting));
+        assertThat(size(group, ReadConsistency.LINEARIZABLE)).isEqualTo(50);
     }
 
     /** Not each one does: a busy machine may delay an answer so much that another thread gives it. */

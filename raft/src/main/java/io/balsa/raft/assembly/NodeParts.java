@@ -42,6 +42,7 @@ public final class NodeParts implements AutoCloseable {
     private final OpenParts parts;
     private final NodeData data;
     private final NetworkThreads threads;
+    private final LoopTaskRunner runner;
     private NettyTransport transport;
 
     /**
@@ -60,6 +61,7 @@ public final class NodeParts implements AutoCloseable {
         this.parts = parts;
         this.data = NodeData.open(parts, settings, settings.dataDirectory());
         this.threads = parts.keep("network threads", NetworkThreads.ofNode(name.value()));
+        this.runner = new LoopTaskRunner(threads.taskLoop());
     }
 
     /** Closes everything that belongs to the node. Other parts may be added. */
@@ -84,6 +86,11 @@ public final class NodeParts implements AutoCloseable {
     /** The thread of the node's connections, which also runs Raft. */
     public NetworkThreads threads() {
         return threads;
+    }
+
+    /** Runs the node's tasks on these threads. */
+    public LoopTaskRunner runner() {
+        return runner;
     }
 
     /**
@@ -139,7 +146,7 @@ public final class NodeParts implements AutoCloseable {
                                 .peerDirectory(transport)
                                 // The node closes its storage itself. It leaves the storage open if one of its threads
                                 // is still writing.
-                                .dutyRunner(new LoopTaskRunner(threads.taskLoop()))))
+                                .dutyRunner(runner)))
                         .build());
         // It closes them itself, or leaves them open when one of its threads still writes.
         parts.release(storage::owns);

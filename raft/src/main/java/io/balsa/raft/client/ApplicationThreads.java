@@ -16,7 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * threads end.
  */
 public final class ApplicationThreads implements Executor {
-    private static final ThreadTimer TIMER = new ThreadTimer("balsa-application-timer");
+    /** Looks for tasks that wait behind blocked ones. It runs no code of applications. */
+    static final ThreadTimer TIMER = new ThreadTimer("balsa-application-timer");
+
     private static final ApplicationThreads SHARED = new ApplicationThreads("balsa-application");
 
     private static final int FEW = 4;

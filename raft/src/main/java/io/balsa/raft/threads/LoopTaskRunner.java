@@ -43,6 +43,13 @@ public final class LoopTaskRunner implements TaskRunner {
         };
     }
 
+    /** Runs an action after the caller's turn, before the log syncs. Does nothing unless the caller is a task on the thread of the loop. */
+    public void afterTurn(Runnable action) {
+        if (loop.isInTurn()) {
+            loop.afterTurns(action);
+        }
+    }
+
     private TaskSlot movable(String name, TaskKind kind) {
         return MovableSlot.withOwnThread(kind, loop, new WorkerThread(name, nanoTime), SLOW_NANOS);
     }

@@ -78,6 +78,11 @@ abstract class TaskThread {
         return isCurrent() && current == slot;
     }
 
+    /** Whether the caller runs in any task of this thread. */
+    final boolean isInTurn() {
+        return isCurrent() && current != null;
+    }
+
     /** Whether a task was signalled or stopped after its last turn. */
     final boolean isAnySignalled() {
         for (ThreadSlot slot : slots) {

@@ -3,6 +3,8 @@ package io.balsa.raft.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.TaskLoop;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +79,22 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
     @Test
     void aLogBeginsOnTheLoop() throws InterruptedException {
         assertThat(start("task", TaskKind.LOG).work(1)).isEqualTo(home());
+    }
+
+    /** Answers must not wait for the sync of the next commands. */
+    @Test
+    void anActionAfterATurnRunsBeforeTheLogHasItsTurn() throws InterruptedException {
+        List<String> order = new CopyOnWriteArrayList<>();
+        Work log = start("log", TaskKind.LOG, () -> order.add("log"));
+        Work applier = start("applier", TaskKind.APPLY, () -> {
+            log.give(1);
+            runner.afterTurn(() -> order.add("action"));
+            order.add("applier");
+        });
+        runner.afterTurn(() -> order.add("action of another thread"));
+        applier.give(1);
+        log.awaitTurn();
+        assertThat(order).containsExactly("applier", "action", "log");
     }
 
     /** A client that sends without a pause must not keep the loop from its connections. */

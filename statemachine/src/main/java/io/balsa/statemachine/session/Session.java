@@ -176,7 +176,8 @@ public interface Session extends TransactionClient, AutoCloseable {
     /**
      * An executor that passes tasks to another executor, for libraries that use {@link #directLocks}. It collects the tasks
      * of the network thread and passes them on together after each network read, so that the target's thread is woken only
-     * once. Tasks of other threads are passed on at once.
+     * once. If one of them blocks, the target gets the others one by one, after about 10 ms at the latest. Tasks of other threads are passed
+     * on at once.
      *
      * <p>If the target rejects a task of the network thread, the task is logged and dropped. So use a target that accepts
      * all tasks. It must not run them on the calling thread, as {@link

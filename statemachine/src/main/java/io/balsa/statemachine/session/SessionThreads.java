@@ -1,6 +1,7 @@
 package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.port.DaemonThreads;

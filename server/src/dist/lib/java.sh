@@ -70,11 +70,10 @@ run_jar() {
     esac
 }
 
-# Whether this Java can give free memory of the JVM itself back. That depends on its update and vendor, and Java does not start with an
-# option that it does not know.
-trims_memory() {
+# Whether this Java has an option. That depends on its update and vendor, and Java does not start with one that it does not know.
+has_option() {
     jvm=$(readlink -f "$java" 2>/dev/null) &&
-        LC_ALL=C grep -qwF TrimNativeHeapInterval "${jvm%/bin/java}/lib/server/libjvm.so" 2>/dev/null
+        LC_ALL=C grep -qwF "$1" "${jvm%/bin/java}/lib/server/libjvm.so" 2>/dev/null
 }
 
 # Sets options to those of Java for a command.
@@ -87,8 +86,11 @@ java_options() {
             options=-XX:G1PeriodicGCInterval=60000
             # The compiler needs up to 20 MB for moments, which the C library would keep. -Xlog hides the warning of other C
             # libraries, which can't give memory back on demand.
-            ! trims_memory ||
+            ! has_option TrimNativeHeapInterval ||
                 options="$options -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=10000 -Xlog:trimnative=off"
+            # With less inlining, the optimizing compiler is done much sooner. Until then it takes the processors from the commands.
+            ! has_option FreqInlineSize ||
+                options="$options -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=100"
             ;;
         bench) ;;
         # A client lives for a second or does next to nothing: it should start quickly and stay small. So does the demo.

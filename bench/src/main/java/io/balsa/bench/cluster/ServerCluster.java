@@ -1,7 +1,12 @@
 package io.balsa.bench.cluster;
 
 import io.balsa.bench.peer.LoopbackPorts;
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.network.NettyRaftService;
+import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.io.IOException;
@@ -12,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Three servers of one cluster on this machine, each a process of its own with the jar that users run, durable. */
@@ -19,8 +25,14 @@ public final class ServerCluster implements AutoCloseable {
     /** Names the server's jar; {@code ./balsa bench} sets it. */
     public static final String JAR_PROPERTY = "balsa.bench.server";
 
+    /** Names the file {@code java.sh}, by which {@code balsa serve} chooses its options of Java. Without it, the servers have none. */
+    public static final String LAUNCHER_PROPERTY = "balsa.bench.launcher";
+
     /** Names flags for the JVMs of the servers, with spaces between them; tests set it, which want no figures. */
     static final String FLAGS_PROPERTY = "balsa.bench.serverFlags";
+
+    /** Takes the launcher as {@code $0}, and then the jar and its arguments. */
+    private static final String LAUNCH = ". \"$0\"; find_java; run_jar \"$@\"";
 
     private static final int NODES = 3;
     private static final String HOST = "127.0.0.1";
@@ -49,6 +61,7 @@ public final class ServerCluster implements AutoCloseable {
         ServerCluster cluster = new ServerCluster(directory);
         try {
             cluster.chooseMembers();
+            cluster.makeClassArchive(jar);
             for (Member member : cluster.members) {
                 cluster.start(member, jar);
             }
@@ -82,14 +95,37 @@ public final class ServerCluster implements AutoCloseable {
     private void start(Member member, Path jar) throws IOException {
         Path configuration = directory.resolve(member.id() + ".yaml");
         Files.writeString(configuration, configurationOf(member));
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        String flags = System.getProperty(FLAGS_PROPERTY, "");
-        if (!flags.isBlank()) {
-            command.addAll(List.of(flags.strip().split(" +")));
-        }
-        command.addAll(List.of("-jar", jar.toString(), "serve", "--config", configuration.toString()));
+        List<String> command = commandOf(jar, "serve", "--config", configuration.toString());
         servers.push(ServerProcess.start(command, directory.resolve(member.id() + ".log")));
+    }
+
+    /** As an installation does. Otherwise the first server would make it in the background, during the trial. */
+    private void makeClassArchive(Path jar) throws IOException {
+        if (System.getProperty(LAUNCHER_PROPERTY) != null) {
+            ProcessBuilder help = new ProcessBuilder(commandOf(jar, "serve", "--help"))
+                    .redirectErrorStream(true)
+                    .redirectOutput(directory.resolve("archive.log").toFile());
+            help.environment().put("BALSA_CLASS_ARCHIVE", "now");
+            help.start().onExit().join();
+        }
+    }
+
+    private static List<String> commandOf(Path jar, String... arguments) {
+        String javaHome = System.getProperty("java.home");
+        String flags = System.getProperty(FLAGS_PROPERTY, "").strip();
+        String launcher = System.getProperty(LAUNCHER_PROPERTY);
+        List<String> command = new ArrayList<>();
+        if (launcher != null) {
+            command.addAll(List.of("env", "JAVA_HOME=" + javaHome, "BALSA_JAVA_OPTS=" + flags));
+            command.addAll(List.of("sh", "-c", LAUNCH, launcher));
+        } else {
+            command.add(Path.of(javaHome, "bin", "java").toString());
+            command.addAll(flags.isEmpty() ? List.of() : List.of(flags.split(" +")));
+            command.add("-jar");
+        }
+        command.add(jar.toString());
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     private String configurationOf(Member self) {
@@ -110,6 +146,26 @@ public final class ServerCluster implements AutoCloseable {
     /** Where clients connect to: {@code host:port,…}. */
     public String addresses() {
         return members.stream().map(member -> HOST + ":" + member.clientPort()).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Lets another server lead, and waits for that.
+     *
+     * @param addresses see {@link #addresses}
+     * @throws IllegalStateException if the leader stays
+     */
+    public static void transferLeadership(String addresses) {
+        try (RaftClient client = RaftClient.builder()
+                .addresses(List.of(addresses.split(",", -1)))
+                .connector(address ->
+                        new NettyRaftService(HostAndPort.parse(address), "", ServiceConnectionLimits.DEFAULT))
+                .build()) {
+            ClientResponse.Administered outcome =
+                    client.transferLeadership(Optional.empty(), REQUEST_TIMEOUT).join();
+            if (!(outcome instanceof ClientResponse.Done)) {
+                throw new IllegalStateException("the leader of " + addresses + " stays: " + outcome);
+            }
+        }
     }
 
     /** Opens a session as soon as the servers take one. */

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -58,7 +61,9 @@ public final class AsUsers implements Callable<Integer> {
     @Option(
             names = "--before",
             paramLabel = "JAR",
-            description = "An earlier balsa.jar, which is measured beside the present classes.")
+            description =
+                    "An earlier balsa.jar, which is measured beside the present classes. Its servers get their options of Java from the file"
+                            + " java.sh beside it, as in the directory lib of an installation.")
     private Optional<Path> before = Optional.empty();
 
     @Option(
@@ -82,12 +87,12 @@ public final class AsUsers implements Callable<Integer> {
         boolean failed = false;
         for (int round = 1; round <= rounds; round++) {
             for (Work work : Work.values()) {
-                for (String product : productsOf(work)) {
+                for (String product : work.products()) {
                     String name = work.label() + ": " + product;
-                    if (!only.matcher(name).find()) {
+                    if (!only.matcher(name).find() || (product.equals(Work.BEFORE) && before.isEmpty())) {
                         continue;
                     }
-                    Path log = directory.resolve(name.replaceAll("[^a-z]+", "-") + "-" + round + ".log");
+                    Path log = directory.resolve(name.replaceAll("[^a-zA-Z0-9]+", "-") + "-" + round + ".log");
                     int exitCode = start(work, product, log).waitFor();
                     List<String> output = Files.readAllLines(log);
                     out.printf(Locale.ROOT, "%d/%d %s %s%n", round, rounds, name, table.add(work, product, output));
@@ -103,16 +108,6 @@ public final class AsUsers implements Callable<Integer> {
         return failed ? 1 : 0;
     }
 
-    private List<String> productsOf(Work work) {
-        List<String> products = new ArrayList<>(List.of(Work.BALSA));
-        before.ifPresent(jar -> products.add(Work.BEFORE));
-        if (work.replicates()) {
-            products.add(Work.QUICK);
-        }
-        products.addAll(work.peers());
-        return products;
-    }
-
     private Process start(Work work, String product, Path log) throws IOException {
         boolean isBefore = product.equals(Work.BEFORE);
         String classes = System.getProperty("java.class.path");
@@ -121,14 +116,19 @@ public final class AsUsers implements Callable<Integer> {
         if (!flags.isBlank()) {
             command.addAll(List.of(flags.split(" ", -1)));
         }
-        for (String property : List.of("balsa.bench.directory", ServerCluster.JAR_PROPERTY)) {
-            String value = isBefore && property.equals(ServerCluster.JAR_PROPERTY)
-                    ? before.orElseThrow().toString()
-                    : System.getProperty(property);
-            if (value != null) {
-                command.add("-D" + property + "=" + value);
-            }
+        Map<String, String> properties = new TreeMap<>();
+        for (String name :
+                List.of("balsa.bench.directory", ServerCluster.JAR_PROPERTY, ServerCluster.LAUNCHER_PROPERTY)) {
+            properties.put(name, System.getProperty(name));
         }
+        if (isBefore) {
+            Path jar = before.orElseThrow().toAbsolutePath();
+            Path launcher = jar.resolveSibling("java.sh");
+            properties.put(ServerCluster.JAR_PROPERTY, jar.toString());
+            properties.put(ServerCluster.LAUNCHER_PROPERTY, Files.exists(launcher) ? launcher.toString() : null);
+        }
+        properties.values().removeIf(Objects::isNull);
+        properties.forEach((name, value) -> command.add("-D" + name + "=" + value));
         command.addAll(List.of(
                 "-cp",
                 isBefore ? before.orElseThrow() + File.pathSeparator + classes : classes,

@@ -29,9 +29,7 @@ final class UserTable {
         }
     }
 
-    private static final List<String> OWN = List.of(Work.BALSA, Work.QUICK);
-
-    /** By work, product, and the name of the figure: {@code RATE 256}, or {@code 3} for the third second. */
+    /** By work, product, and the name of the figure: {@code RATE 256}, or {@code @second 3}. */
     private final Map<Work, Map<String, Map<String, List<Double>>>> figures = new TreeMap<>();
 
     /**
@@ -45,8 +43,8 @@ final class UserTable {
         StringBuilder rates = new StringBuilder();
         for (String line : output) {
             String[] words = line.split(" ", -1);
-            if (words[0].equals(UserTrial.SECOND)) {
-                add(ofProduct, words[1], words[2]);
+            if (words[0].equals(UserTrial.SECOND) || words[0].equals(UserTrial.NEW_LEADER)) {
+                add(ofProduct, words[0] + " " + words[1], words[2]);
             } else if (words[0].equals(UserTrial.LOAD)) {
                 for (Figure figure : Figure.values()) {
                     add(ofProduct, figure + " " + words[1], words[figure.position]);
@@ -73,25 +71,34 @@ final class UserTable {
                     figure.title);
             figures.forEach((work, products) -> products.forEach((product, values) -> {
                 printRow(out, work.label() + ", " + product, figure.format, values, columns);
-                for (String own : OWN) {
-                    boolean isPeer = work.peers().contains(product) || own.equals(Work.BALSA);
-                    if (figure == Figure.RATE && isPeer && !OWN.contains(product) && products.containsKey(own)) {
-                        printRow(out, own + " / " + product, "%.2f", ratios(products.get(own), values), columns);
+                for (String other : work.yardsticksOf(product)) {
+                    if (figure == Figure.RATE && products.containsKey(other)) {
+                        printRow(out, product + " / " + other, "%.2f", ratios(values, products.get(other)), columns);
                     }
                 }
             }));
         }
-        List<String> seconds = IntStream.rangeClosed(1, warmUpSeconds)
-                .mapToObj(String::valueOf)
-                .toList();
+        printSeconds(out, UserTrial.SECOND, "the start of the JVM", warmUpSeconds);
+        printSeconds(out, UserTrial.NEW_LEADER, "a change of the leader", UserTrial.NEW_LEADER_SECONDS);
+        out.flush();
+    }
+
+    private void printSeconds(PrintWriter out, String mark, String since, int count) {
+        List<String> seconds =
+                IntStream.rangeClosed(1, count).mapToObj(String::valueOf).toList();
+        List<String> columns =
+                seconds.stream().map(second -> mark + " " + second).toList();
         out.printf(
                 Locale.ROOT,
-                "%nOperations in each second since the start of the JVM, 256 under way:%n%n| | %s |%n|---|%s%n",
+                "%nOperations in each second since %s, 256 under way:%n%n| | %s |%n|---|%s%n",
+                since,
                 String.join(" | ", seconds),
-                "---|".repeat(seconds.size()));
-        figures.forEach((work, products) -> products.forEach(
-                (product, values) -> printRow(out, work.label() + ", " + product, "%,.0f", values, seconds)));
-        out.flush();
+                "---|".repeat(count));
+        figures.forEach((work, products) -> products.forEach((product, values) -> {
+            if (values.containsKey(mark + " 1")) {
+                printRow(out, work.label() + ", " + product, "%,.0f", values, columns);
+            }
+        }));
     }
 
     private static Map<String, List<Double>> ratios(Map<String, List<Double>> ours, Map<String, List<Double>> theirs) {

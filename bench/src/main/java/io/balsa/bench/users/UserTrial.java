@@ -6,6 +6,7 @@ import io.balsa.bench.Products;
 import io.balsa.bench.ScratchDirectory;
 import io.balsa.bench.Window;
 import io.balsa.bench.balsa.EmbeddedGroup;
+import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.bench.keyvalue.ValueWriter;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.lock.LockService;
@@ -14,11 +15,14 @@ import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.bench.replication.Setting.Network;
 import io.balsa.raft.RaftGroup;
+import io.balsa.raft.storage.EncryptionKey;
+import io.balsa.raft.storage.EncryptionKeys;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -26,12 +30,14 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The JVM of one trial of {@link AsUsers}. The completion of each operation starts the next one. It prints how many were completed in each second
- * since its own start, and then the figures of each load.
+ * since its own start, and then the figures of each load. After puts at Balsa's servers, it prints the first seconds of a new leader.
  */
 final class UserTrial {
     static final String SECOND = "@second";
     static final String LOAD = "@load";
+    static final String NEW_LEADER = "@leader";
     static final int[] LOADS = {1, 16, 256};
+    static final int NEW_LEADER_SECONDS = 5;
 
     private static final int WARM_UP_LOAD = 256;
     private static final int VALUES = 1024;
@@ -39,9 +45,12 @@ final class UserTrial {
     private static final int LOCKS = 1 << 16;
 
     private static final byte[] CONTENT = new byte[128];
+    private static final byte[] LARGE_CONTENT = new byte[1024];
+    private static final EncryptionKeys KEYS = EncryptionKeys.of(EncryptionKey.parse("5a".repeat(32)));
 
     private final Latencies latencies = Latencies.current();
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private Optional<Runnable> changeOfLeader = Optional.empty();
 
     /** How long each part of the trial takes, in seconds. */
     record Lengths(int warmUp, int settle, int measure) {}
@@ -98,16 +107,21 @@ final class UserTrial {
                     3, work == Work.REPLICATE_DURABLY ? Durability.FSYNC : Durability.MEMORY, Network.TCP, directory);
             ReplicationGroup group = keep(
                     switch (product) {
-                        case Work.BALSA -> EmbeddedGroup.start(setting, member -> {});
+                        case Work.BALSA, Work.LARGE -> EmbeddedGroup.start(setting, member -> {});
+                        case Work.ENCRYPTED -> EmbeddedGroup.start(setting, member -> member.encryption(KEYS));
                         case Work.QUICK -> EmbeddedGroup.start(setting, RaftGroup.Builder::quickContinuations);
                         default -> Products.named(product).start(setting);
                     });
-            return completion -> group.submit(CONTENT, completion);
+            byte[] command = product.equals(Work.LARGE) ? LARGE_CONTENT : CONTENT;
+            return completion -> group.submit(command, completion);
         }
         Backend backend =
                 product.equals(Work.BALSA) ? Backend.NATIVE : Backend.valueOf(product.toUpperCase(Locale.ROOT));
         LockService servers = keep(backend.serve(directory));
         ValueWriter client = keep(ValueWriter.connect(backend, servers.address()));
+        if (work == Work.PUT && backend == Backend.NATIVE) {
+            changeOfLeader = Optional.of(() -> ServerCluster.transferLeadership(servers.address()));
+        }
         AtomicInteger number = new AtomicInteger();
         Window.Operation put =
                 completion -> client.put("key-" + number.getAndIncrement() % VALUES, CONTENT, completion);
@@ -133,17 +147,28 @@ final class UserTrial {
         ContinuationLoop warmUp = new ContinuationLoop(WARM_UP_LOAD);
         warmUp.begin(operation, latencies);
         long idleSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
-        long before = 0;
-        for (long second = 1; second <= idleSeconds + lengths.warmUp(); second++) {
-            sleepUntil(beganNanos + TimeUnit.SECONDS.toNanos(second));
-            long over = warmUp.over();
-            tell("%s %d %d", SECOND, second, over - before);
-            before = over;
-        }
-        warmUp.drain();
+        tellEachSecond(SECOND, warmUp, beganNanos, idleSeconds + lengths.warmUp());
         for (int load : LOADS) {
             measure(operation, load, lengths);
         }
+        if (changeOfLeader.isPresent()) {
+            changeOfLeader.get().run();
+            ContinuationLoop loop = new ContinuationLoop(WARM_UP_LOAD);
+            long changedNanos = System.nanoTime();
+            loop.begin(operation, latencies);
+            tellEachSecond(NEW_LEADER, loop, changedNanos, NEW_LEADER_SECONDS);
+        }
+    }
+
+    private void tellEachSecond(String mark, ContinuationLoop loop, long beganNanos, long seconds) throws Exception {
+        long before = 0;
+        for (long second = 1; second <= seconds; second++) {
+            sleepUntil(beganNanos + TimeUnit.SECONDS.toNanos(second));
+            long over = loop.over();
+            tell("%s %d %d", mark, second, over - before);
+            before = over;
+        }
+        loop.drain();
     }
 
     private void measure(Window.Operation operation, int load, Lengths lengths) throws Exception {

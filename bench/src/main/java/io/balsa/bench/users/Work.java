@@ -1,6 +1,8 @@
 package io.balsa.bench.users;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What an application does over and over, and the other products that can do it. */
 enum Work {
@@ -16,6 +18,12 @@ enum Work {
 
     /** Balsa, which is told that the continuations are quick. */
     static final String QUICK = "quick";
+
+    /** Balsa with encrypted data directories. */
+    static final String ENCRYPTED = "encrypted";
+
+    /** Balsa with commands of 1 KB instead of 128 bytes. */
+    static final String LARGE = "1 KB";
 
     private final String label;
     // It can't be changed.
@@ -37,7 +45,27 @@ enum Work {
         return this == REPLICATE_DURABLY || this == REPLICATE_IN_MEMORY;
     }
 
-    List<String> peers() {
-        return peers;
+    /** All that do it, in the order of their trials. Products that are compared most are neighbours. */
+    List<String> products() {
+        List<String> products = new ArrayList<>();
+        if (this == REPLICATE_DURABLY) {
+            products.addAll(List.of(LARGE, ENCRYPTED));
+        }
+        products.addAll(List.of(BEFORE, BALSA));
+        products.addAll(peers);
+        if (replicates()) {
+            products.add(QUICK);
+        }
+        return products;
+    }
+
+    /** The products by whose rates that of a product is divided. */
+    List<String> yardsticksOf(String product) {
+        return switch (product) {
+            case BALSA -> Stream.concat(Stream.of(BEFORE), peers.stream()).toList();
+            case BEFORE, QUICK -> peers;
+            case ENCRYPTED, LARGE -> List.of(BALSA);
+            default -> List.of();
+        };
     }
 }

@@ -52,23 +52,34 @@ class BenchCommandIT {
         }
     }
 
+    private int asUsers(String... arguments) {
+        Stream<String> shortly = Stream.of(
+                "as-users", "--rounds=1", "--warm-up=1", "--settle=0", "--measure=1", "--directory=" + directory);
+        return new CommandLine(new BenchCommand())
+                .setOut(new PrintWriter(output))
+                .execute(Stream.concat(shortly, Stream.of(arguments)).toArray(String[]::new));
+    }
+
     @Test
     void measuresAGroupAsApplicationsUseIt() {
-        assertThat(new CommandLine(new BenchCommand())
-                        .setOut(new PrintWriter(output))
-                        .execute(
-                                "as-users",
-                                "--rounds=1",
-                                "--only=in memory: balsa",
-                                "--warm-up=1",
-                                "--settle=0",
-                                "--measure=1",
-                                "--directory=" + directory))
+        assertThat(asUsers("--only=in memory: balsa|fsync: (encrypted|1 KB|balsa)"))
                 .isZero();
         assertThat(output.toString())
-                .contains("1/1 replicate, in memory: balsa")
+                .contains("1/1 replicate, in memory: balsa", "| encrypted / balsa |", "| 1 KB / balsa |")
                 .containsPattern(
                         "\\| replicate, in memory, balsa \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\|");
+    }
+
+    @Test
+    void measuresTheServersOfAnInstallationAndTheirNewLeader() throws IOException {
+        Path lib = Files.createDirectory(directory.resolve("lib"));
+        Path jar = Files.copy(Path.of("../server/target/balsa.jar"), lib.resolve("balsa.jar"));
+        Files.copy(Path.of("../server/src/dist/lib/java.sh"), lib.resolve("java.sh"));
+
+        assertThat(asUsers("--only=put: before", "--before=" + jar)).isZero();
+        assertThat(output.toString())
+                .containsPattern("(?s)since a change of the leader.*\\| put, before \\|[ 0|]*[1-9]");
+        assertThat(lib).as("the launcher has run").isDirectoryContaining("glob:**/balsa-serve-*.jsa");
     }
 
     private static Path onlyOf(Path directory) throws IOException {

@@ -122,6 +122,8 @@
     </balsa.jvm.flags>
     <!-- Most tests run without flags, as applications that embed a node may. -->
     <balsa.test.flags/>
+    <!-- Whether Surefire prints its own lines about tests, for programs that read them. TestReport, of the module test-rules, prints shorter ones. -->
+    <balsa.test.summary>false</balsa.test.summary>
     <!-- Tests wait for disks and timers more than they compute, so three of their JVMs run side by side. -->
     <balsa.test.forks>3</balsa.test.forks>
     <!-- Most of their code runs too rarely to be worth the slow compiler, which would take a third of their time. -->
@@ -567,8 +569,7 @@
             <groups>${balsa.test.groups}</groups>
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
             <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true -Dbalsa.test.fork=${surefire.forkNumber}</argLine>
-            <!-- TestReport, of the module test-rules, prints them instead. -->
-            <printSummary>false</printSummary>
+            <printSummary>${balsa.test.summary}</printSummary>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
             </additionalClasspathElements>
@@ -586,8 +587,7 @@
             <groups>${balsa.test.groups}</groups>
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
             <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true -Dbalsa.test.fork=${surefire.forkNumber}</argLine>
-            <!-- TestReport, of the module test-rules, prints them instead. -->
-            <printSummary>false</printSummary>
+            <printSummary>${balsa.test.summary}</printSummary>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
             </additionalClasspathElements>

@@ -3,7 +3,6 @@ package io.balsa.raft;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
-import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NetworkThreads;
@@ -160,18 +159,18 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     /**
      * Completes the futures of calls. An executor of the application gets each answer as a task of its own.
      *
-     * @param afterTurn runs an action before the network thread syncs a log, if it does that
+     * @param beforeSync runs an action before the network thread syncs a log; may do nothing
      */
-    Executor answers(NetworkThreads threads, Consumer<Runnable> afterTurn, Executor callbacks) {
+    Executor answers(NetworkThreads threads, Consumer<Runnable> beforeSync, Executor callbacks) {
         if (executor.isPresent()) {
             return callbacks;
         }
-        return new BatchingExecutor(threads.taskLoop(), afterTurn, batch -> {
+        return new BatchingExecutor(threads.taskLoop(), beforeSync, batch -> {
             try {
                 callbacks.execute(batch);
             } catch (RejectedExecutionException hasEnded) {
-                // The thread of the node may pass on its last answers after the node was closed.
-                ApplicationThreads.shared().execute(batch);
+                // Futures must complete after the node was closed too.
+                batch.run();
             }
         });
     }

@@ -30,14 +30,14 @@ record GroupPort(
         Executor answers,
         Timer timer) {
     /**
-     * @param afterTurn see {@link GroupDescription#answers}
+     * @param beforeSync see {@link GroupDescription#answers}
      * @param parts closes everything that is opened here
      */
     static GroupPort open(
             GroupDescription<?> description,
             NodeIdentity identity,
             NetworkThreads threads,
-            Consumer<Runnable> afterTurn,
+            Consumer<Runnable> beforeSync,
             OpenParts parts) {
         Executor callbacks = description.callbacks(parts);
         return new GroupPort(
@@ -48,7 +48,7 @@ record GroupPort(
                         HostAndPort.parse(identity.clientAddress()).host()),
                 threads,
                 callbacks,
-                description.answers(threads, afterTurn, callbacks),
+                description.answers(threads, beforeSync, callbacks),
                 parts.keep("timer", new ThreadTimer("balsa-timer-" + description.id)));
     }
 }

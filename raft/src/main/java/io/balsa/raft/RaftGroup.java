@@ -288,8 +288,8 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         @Override
-        Executor answers(NetworkThreads threads, Consumer<Runnable> afterTurn, Executor callbacks) {
-            return hasQuickContinuations ? threads.callbacks(callbacks) : super.answers(threads, afterTurn, callbacks);
+        Executor answers(NetworkThreads threads, Consumer<Runnable> beforeSync, Executor callbacks) {
+            return hasQuickContinuations ? threads.callbacks(callbacks) : super.answers(threads, beforeSync, callbacks);
         }
 
         // This method is the only one that sets the field of that type.
@@ -326,7 +326,7 @@ public final class RaftGroup<M> implements AutoCloseable {
                 NodeParts parts, Replica<M> replica, Map<NodeId, HostAndPort> members, RaftOptions options) {
             HostAndPort own = members.get(id);
             GroupPort port = GroupPort.open(
-                    this, parts.identity(own.toString()), parts.threads(), parts.runner()::afterTurn, parts.all());
+                    this, parts.identity(own.toString()), parts.threads(), parts.runner()::beforeSync, parts.all());
             GroupAssembly<M> assembly = new GroupAssembly<>(this, port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
             connections.serve(port.clients());

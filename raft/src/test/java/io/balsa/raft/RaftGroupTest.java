@@ -183,6 +183,13 @@ class RaftGroupTest {
         assertFails(propose(group, "tea=6")).isInstanceOf(NotAppliedException.class);
     }
 
+    @Test
+    void aCallAfterTheEndFailsAtOnce() {
+        RaftGroup<Words> group = startAlone(Words::new);
+        group.close();
+        assertThat(group.propose(command("tea=3"))).isCompletedExceptionally();
+    }
+
     /** The commands wait for the second member, so their answers come together. */
     @Test
     void continuationsOfAnswersThatComeTogetherMayWaitForEachOther() throws Exception {

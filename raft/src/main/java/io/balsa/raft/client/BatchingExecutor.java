@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects the tasks of one turn of a network thread, and passes them to another executor as one task. To wake a thread costs more than most
- * continuations of an application, and so does each object that two threads change in turns.
+ * continuations of an application. Several threads would also contend for the same queues and counters.
  *
- * <p>A batch whose tasks are slow or block is split: the other executor gets the rest of them one by one, after about 10 ms at the latest. Tasks begin
- * in their order. If the other executor rejects a collected task, the task is logged and dropped. Thread-safe.
+ * <p>A batch whose tasks are slow or block is split: the other executor gets the rest of them one by one, usually within 10 ms. The collected tasks
+ * begin in their order. For each rejection by the other executor, one of them is logged and dropped. Thread-safe.
  */
 public final class BatchingExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(BatchingExecutor.class);
@@ -92,6 +92,11 @@ public final class BatchingExecutor implements Executor {
         }
     }
 
+    /** Passes on the rest of all batches one by one. Call this before the other executor is closed, so that it has them in its queue. */
+    public void split() {
+        split(batched);
+    }
+
     private void handOn() {
         if (gathered == 0) {
             return;
@@ -125,7 +130,7 @@ public final class BatchingExecutor implements Executor {
         for (int count = 1; claim(end); count++) {
             runOne();
             if (claimed.get() < end) {
-                // It was meant for that task, and not for the next one.
+                // An interrupt was meant for that task, and not for the next one.
                 boolean unused = Thread.interrupted();
             }
             if (count % TIMED_TASKS == 0 && timer.nanoTime() - beganNanos > count * SLOW_TASK_NANOS) {

@@ -22,7 +22,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
         this.sizeInBytes = sizeInBytes;
     }
 
-    /** An immutable copy. Returns the same list if it is immutable already. */
+    /** An immutable copy. Returns the same list if it is of this class already. */
     public static Entries copyOf(List<LogEntry> entries) {
         if (entries instanceof Entries unchanging) {
             return unchanging;

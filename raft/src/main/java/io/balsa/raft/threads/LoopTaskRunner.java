@@ -43,9 +43,9 @@ public final class LoopTaskRunner implements TaskRunner {
         };
     }
 
-    /** Runs an action after the caller's turn, before the log syncs. Does nothing unless the caller is a task on the thread of the loop. */
-    public void afterTurn(Runnable action) {
-        if (loop.isInTurn()) {
+    /** Runs an action before the next turn of a log or state machine, at the latest. Does nothing unless the caller is on the thread of the loop. */
+    public void beforeSync(Runnable action) {
+        if (loop.isCurrent()) {
             loop.afterTurns(action);
         }
     }

@@ -78,11 +78,6 @@ abstract class TaskThread {
         return isCurrent() && current == slot;
     }
 
-    /** Whether the caller runs in any task of this thread. */
-    final boolean isInTurn() {
-        return isCurrent() && current != null;
-    }
-
     /** Whether a task was signalled or stopped after its last turn. */
     final boolean isAnySignalled() {
         for (ThreadSlot slot : slots) {
@@ -154,7 +149,7 @@ abstract class TaskThread {
 
     /**
      * Runs an action after the drivers that are due have had their turns. An action that is given several times runs once. By this
-     * thread only, in a turn.
+     * thread only. Outside a turn, the action waits for the next turns.
      */
     final void afterTurns(Runnable action) {
         if (delayed.isEmpty()) {

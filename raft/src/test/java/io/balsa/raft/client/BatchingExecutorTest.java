@@ -217,6 +217,18 @@ class BatchingExecutorTest {
     }
 
     @Test
+    void aTargetGetsTheRestOfABatchBeforeItIsClosed() {
+        executor.execute(() -> {
+            executor.split();
+            ran.add(handedOn.size() + " are queued");
+        });
+        add("second", "third");
+        loop.runAll();
+        runHandedOn();
+        assertThat(ran).containsExactly("2 are queued", "second", "third");
+    }
+
+    @Test
     void theTimerRunsNoTaskOfATargetThatWasClosed() {
         BatchingExecutor closed = new BatchingExecutor(loop, early::add, Runnable::run, timer, handedOn::add);
         closed.execute(() -> {

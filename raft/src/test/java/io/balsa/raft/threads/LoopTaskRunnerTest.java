@@ -88,13 +88,26 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
         Work log = start("log", TaskKind.LOG, () -> order.add("log"));
         Work applier = start("applier", TaskKind.APPLY, () -> {
             log.give(1);
-            runner.afterTurn(() -> order.add("action"));
+            runner.beforeSync(() -> order.add("action"));
             order.add("applier");
         });
-        runner.afterTurn(() -> order.add("action of another thread"));
+        runner.beforeSync(() -> order.add("action of another thread"));
         applier.give(1);
         log.awaitTurn();
         assertThat(order).containsExactly("applier", "action", "log");
+    }
+
+    /** A follower reads the leader's answers together with its entries. */
+    @Test
+    void anActionOfANetworkReadRunsBeforeTheLogHasItsTurn() throws InterruptedException {
+        List<String> order = new CopyOnWriteArrayList<>();
+        Work log = start("log", TaskKind.LOG, () -> order.add("log"));
+        loop.execute(() -> {
+            log.give(1);
+            runner.beforeSync(() -> order.add("action"));
+        });
+        log.awaitTurn();
+        assertThat(order).containsExactly("action", "log");
     }
 
     /** A client that sends without a pause must not keep the loop from its connections. */

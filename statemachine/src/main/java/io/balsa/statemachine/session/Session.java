@@ -176,10 +176,10 @@ public interface Session extends TransactionClient, AutoCloseable {
     /**
      * An executor that passes tasks to another executor, for libraries that use {@link #directLocks}. It collects the tasks
      * of the network thread and passes them on together after each network read, so that the target's thread is woken only
-     * once. If one of them blocks, the target gets the others one by one, after about 10 ms at the latest. Tasks of other threads are passed
-     * on at once.
+     * once. They share one task of the target, so their exceptions are logged, and an interrupt reaches only one of them. If one of them
+     * blocks, the target gets the others one by one, usually within 10 ms. Tasks of other threads are passed on at once.
      *
-     * <p>If the target rejects a task of the network thread, the task is logged and dropped. So use a target that accepts
+     * <p>For each rejection by the target, one task of the network thread is logged and dropped. So use a target that accepts and runs
      * all tasks. It must not run them on the calling thread, as {@link
      * java.util.concurrent.ThreadPoolExecutor.CallerRunsPolicy} does: that is the only network thread of the session. If the
      * target rejects a task of another thread, {@code execute} throws there.

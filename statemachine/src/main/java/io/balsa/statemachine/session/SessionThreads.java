@@ -113,6 +113,9 @@ final class SessionThreads implements SessionRuntime {
     @Override
     public void end() {
         timer.close();
+        if (callbacks instanceof BatchingExecutor batches) {
+            batches.split();
+        }
         callbackThread.close();
         events.close();
     }

@@ -61,7 +61,6 @@ public final class ServerCluster implements AutoCloseable {
         ServerCluster cluster = new ServerCluster(directory);
         try {
             cluster.chooseMembers();
-            cluster.makeClassArchive(jar);
             for (Member member : cluster.members) {
                 cluster.start(member, jar);
             }
@@ -99,24 +98,15 @@ public final class ServerCluster implements AutoCloseable {
         servers.push(ServerProcess.start(command, directory.resolve(member.id() + ".log")));
     }
 
-    /** As an installation does. Otherwise the first server would make it in the background, during the trial. */
-    private void makeClassArchive(Path jar) throws IOException {
-        if (System.getProperty(LAUNCHER_PROPERTY) != null) {
-            ProcessBuilder help = new ProcessBuilder(commandOf(jar, "serve", "--help"))
-                    .redirectErrorStream(true)
-                    .redirectOutput(directory.resolve("archive.log").toFile());
-            help.environment().put("BALSA_CLASS_ARCHIVE", "now");
-            help.start().onExit().join();
-        }
-    }
-
     private static List<String> commandOf(Path jar, String... arguments) {
         String javaHome = System.getProperty("java.home");
         String flags = System.getProperty(FLAGS_PROPERTY, "").strip();
         String launcher = System.getProperty(LAUNCHER_PROPERTY);
         List<String> command = new ArrayList<>();
         if (launcher != null) {
-            command.addAll(List.of("env", "JAVA_HOME=" + javaHome, "BALSA_JAVA_OPTS=" + flags));
+            // A missing class archive is made first, and not in the background during the trial.
+            command.addAll(
+                    List.of("env", "BALSA_CLASS_ARCHIVE=now", "JAVA_HOME=" + javaHome, "BALSA_JAVA_OPTS=" + flags));
             command.addAll(List.of("sh", "-c", LAUNCH, launcher));
         } else {
             command.add(Path.of(javaHome, "bin", "java").toString());

@@ -83,6 +83,9 @@ public final class AsUsers implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Files.createDirectories(directory);
+        if (before.isPresent() && launcherBefore().isEmpty()) {
+            out.printf(Locale.ROOT, "No java.sh is beside %s, so its servers get no options of Java.%n", before.get());
+        }
         UserTable table = new UserTable();
         boolean failed = false;
         for (int round = 1; round <= rounds; round++) {
@@ -108,6 +111,10 @@ public final class AsUsers implements Callable<Integer> {
         return failed ? 1 : 0;
     }
 
+    private Optional<Path> launcherBefore() {
+        return before.map(jar -> jar.toAbsolutePath().resolveSibling("java.sh")).filter(Files::exists);
+    }
+
     private Process start(Work work, String product, Path log) throws IOException {
         boolean isBefore = product.equals(Work.BEFORE);
         String classes = System.getProperty("java.class.path");
@@ -122,10 +129,10 @@ public final class AsUsers implements Callable<Integer> {
             properties.put(name, System.getProperty(name));
         }
         if (isBefore) {
-            Path jar = before.orElseThrow().toAbsolutePath();
-            Path launcher = jar.resolveSibling("java.sh");
-            properties.put(ServerCluster.JAR_PROPERTY, jar.toString());
-            properties.put(ServerCluster.LAUNCHER_PROPERTY, Files.exists(launcher) ? launcher.toString() : null);
+            properties.put(ServerCluster.JAR_PROPERTY, before.orElseThrow().toString());
+            properties.put(
+                    ServerCluster.LAUNCHER_PROPERTY,
+                    launcherBefore().map(Path::toString).orElse(null));
         }
         properties.values().removeIf(Objects::isNull);
         properties.forEach((name, value) -> command.add("-D" + name + "=" + value));

@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures Balsa and other replicated logs at the same work, in turns.",
             "Each trial is a JVM of its own with three nodes and one client, on the disk of the working directory. Compare"
-                    + " figures of one run only, on a machine that does nothing else. See docs/performance.md."
+                    + " figures of one run only, on a machine that does nothing else. See docs/benchmarks.md."
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -72,7 +72,7 @@ public final class BenchCommand implements Callable<Integer> {
         @Option(
                 names = "--targets",
                 description =
-                        "What the targets of docs/performance.md ask for, beside the strongest peer: half an hour.")
+                        "What the targets of docs/benchmarks.md ask for, beside the strongest peer: half an hour.")
         private boolean targets;
 
         @Option(names = "--full", description = "More commands under way, larger ones, three rounds: hours.")

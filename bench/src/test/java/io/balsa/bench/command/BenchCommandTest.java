@@ -43,7 +43,7 @@ class BenchCommandTest {
     void theDocumentShowsTheHelp() throws IOException {
         String before = System.setProperty("balsa.bench.directory", "bench/target");
         try {
-            assertThat(Files.readString(Path.of("../docs/performance.md")))
+            assertThat(Files.readString(Path.of("../docs/benchmarks.md")))
                     .contains("```\n" + new CommandLine(new BenchCommand()).getUsageMessage() + "```");
         } finally {
             System.clearProperty("balsa.bench.directory");

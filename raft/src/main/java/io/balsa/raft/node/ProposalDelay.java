@@ -5,9 +5,11 @@ package io.balsa.raft.node;
  * committed, and then a moment longer for the clients that are being answered. Clients that propose again at once then share one round
  * with the others: one sync and one message for all. Without the delay, clients that miss one batch keep missing the next.
  *
- * <p>The number of proposals to wait for is that of the last round. A delay of more than half a round gains nothing. If the proposals do
- * not come in time, as with clients that do not wait for answers, delays are turned off for a while, and for longer each time. Used by
- * one driver.
+ * <p>The number of proposals to wait for is that of the last round. At first, a delay takes up to half a round. If the proposals do not come in time, as
+ * with clients that do not wait for answers, delays are turned off for a while, and for longer each time.
+ *
+ * <p>On a busy machine, clients that do wait for their answers are late now and then. Without delays they would split into groups that take turns.
+ * So a batch that is complete in time earns a credit. With credits, a delay may take up to a round, and a failure is forgiven. Used by one driver.
  */
 final class ProposalDelay {
     /** A batch of this size does not wait for more. 256 clients with small commands share one sync then. */
@@ -18,6 +20,14 @@ final class ProposalDelay {
 
     /** The time is doubled at most this often. */
     private static final int MAX_FAILURES = 5;
+
+    /** The credits for which one failure is forgiven. */
+    private static final int FAILURE_CREDITS = 3;
+
+    private static final int MAX_CREDITS = 8 * FAILURE_CREDITS;
+
+    /** A smaller batch earns no credit, since it often becomes complete by chance. */
+    private static final int MIN_CREDITED_BATCH = 4;
 
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
@@ -35,6 +45,7 @@ final class ProposalDelay {
     /** When the first waiting proposal came; only valid if one waits. */
     private long waitingSinceNanos;
 
+    private int credits;
     private int failures;
     private long restsUntilNanos = LONG_AGO;
 
@@ -78,7 +89,7 @@ final class ProposalDelay {
             if (waiting >= expected || nowNanos - restsUntilNanos < 0) {
                 return 0;
             }
-            untilEnd = Math.min(untilEnd, committedNanos + roundNanos / 2 - nowNanos);
+            untilEnd = Math.min(untilEnd, committedNanos + patienceNanos() - nowNanos);
         }
         return Math.max(0, untilEnd);
     }
@@ -86,16 +97,26 @@ final class ProposalDelay {
     /** Notes that the batch went to the core. */
     void went(int count, long nowNanos) {
         if (underWay == 0 && nowNanos - restsUntilNanos >= 0) {
-            learn(count >= expected, nowNanos);
+            learn(count, nowNanos);
         }
         wentNanos = nowNanos;
         underWay += count;
     }
 
-    private void learn(boolean allCame, long nowNanos) {
+    /** How long a batch may wait after the last round. */
+    private long patienceNanos() {
+        return credits >= FAILURE_CREDITS ? roundNanos : roundNanos / 2;
+    }
+
+    private void learn(int count, long nowNanos) {
         long waited = Math.min(maxNanos, nowNanos - Math.max(committedNanos, waitingSinceNanos));
-        if (allCame && waited <= roundNanos / 2) {
+        if (count >= expected && waited <= patienceNanos()) {
             failures = Math.max(0, failures - 1);
+            if (count >= MIN_CREDITED_BATCH) {
+                credits = Math.min(MAX_CREDITS, credits + 1);
+            }
+        } else if (waited > 0 && credits >= FAILURE_CREDITS) {
+            credits -= FAILURE_CREDITS;
         } else if (waited > 0) {
             restsUntilNanos = nowNanos + waited * (REST << failures);
             failures = Math.min(MAX_FAILURES, failures + 1);

@@ -112,6 +112,65 @@ class ProposalDelayTest {
         assertThat(toWait()).isZero();
     }
 
+    /** One of 16 clients proposes a time after the others. Returns whether the batch has waited for it. */
+    private boolean waitsForOneThatIsLateBy(long nanos) {
+        arrive(15);
+        boolean waits = toWait() > nanos;
+        now += Math.min(nanos, toWait());
+        if (waits) {
+            arrive(1);
+            go();
+        } else {
+            go();
+            arrive(1);
+            commitAfter(ROUND_NANOS);
+            arrive(15);
+            go();
+        }
+        commitAfter(ROUND_NANOS);
+        return waits;
+    }
+
+    private void comeInTime(int rounds) {
+        arrive(16);
+        go();
+        commitAfter(ROUND_NANOS);
+        for (int i = 0; i < rounds; i++) {
+            assertThat(waitsForOneThatIsLateBy(10 * MICRO)).isTrue();
+        }
+    }
+
+    @Test
+    void clientsThatUsuallyComeInTimeGetAWholeRound() {
+        comeInTime(3);
+        assertThat(waitsForOneThatIsLateBy(ROUND_NANOS - MICRO)).isTrue();
+        assertThat(waitsForOneThatIsLateBy(ROUND_NANOS + MICRO)).isFalse();
+    }
+
+    @Test
+    void clientsThatAreLateNowAndThenGoOnSharingBatches() {
+        comeInTime(3);
+        for (int i = 0; i < 1_000; i++) {
+            boolean isLate = i % 5 == 0;
+            assertThat(waitsForOneThatIsLateBy(isLate ? MAX_NANOS : 10 * MICRO))
+                    .as("round %d", i)
+                    .isEqualTo(!isLate);
+        }
+    }
+
+    @Test
+    void creditsAreUsedUpSoon() {
+        comeInTime(1_000);
+        for (int i = 0; i < 12; i++) {
+            arrive(1);
+            now += toWait();
+            go();
+            arrive(1);
+            commitAfter(ROUND_NANOS);
+        }
+        assertThat(toWait()).isZero();
+    }
+
     @Test
     void afterAPauseNothingIsDelayed() {
         arrive(16);

@@ -14,7 +14,8 @@ final class UserTable {
     private enum Figure {
         RATE(2, "Operations in a second", "%,.0f"),
         MEDIAN(3, "Latency in ms, p50", "%.2f"),
-        TAIL(4, "Latency in ms, p99.9", "%.1f");
+        TAIL(4, "Latency in ms, p99.9", "%.1f"),
+        PROCESSOR(5, "Processor time of all processes for one operation, in microseconds", "%.1f");
 
         /** Of the word in a line of {@link UserTrial#LOAD}. */
         private final int position;

@@ -18,14 +18,18 @@ import io.balsa.raft.RaftGroup;
 import io.balsa.raft.storage.EncryptionKey;
 import io.balsa.raft.storage.EncryptionKeys;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -110,14 +114,24 @@ final class UserTrial {
                         case Work.BALSA, Work.LARGE -> EmbeddedGroup.start(setting, member -> {});
                         case Work.ENCRYPTED -> EmbeddedGroup.start(setting, member -> member.encryption(KEYS));
                         case Work.QUICK -> EmbeddedGroup.start(setting, RaftGroup.Builder::quickContinuations);
+                        case Work.BARE -> new BareGroup(directory);
                         default -> Products.named(product).start(setting);
                     });
             byte[] command = product.equals(Work.LARGE) ? LARGE_CONTENT : CONTENT;
             return completion -> group.submit(command, completion);
         }
         Backend backend =
-                product.equals(Work.BALSA) ? Backend.NATIVE : Backend.valueOf(product.toUpperCase(Locale.ROOT));
+                switch (product) {
+                    case Work.BALSA -> Backend.NATIVE;
+                    case Work.THREE_REDIS -> Backend.REDIS;
+                    default -> Backend.valueOf(product.toUpperCase(Locale.ROOT));
+                };
         LockService servers = keep(backend.serve(directory));
+        if (product.equals(Work.THREE_REDIS)) {
+            RedisReplicas.attach(
+                    servers.address(), List.of(startRedis(directory.resolve("b")), startRedis(directory.resolve("c"))));
+            tell("# That server has two replicas now. They sync always too, but it does not wait for them.");
+        }
         ValueWriter client = keep(ValueWriter.connect(backend, servers.address()));
         if (work == Work.PUT && backend == Backend.NATIVE) {
             changeOfLeader = Optional.of(() -> ServerCluster.transferLeadership(servers.address()));
@@ -138,6 +152,11 @@ final class UserTrial {
                 yield completion -> client.get("key-" + Math.floorMod(number.getAndIncrement(), VALUES), completion);
             }
         };
+    }
+
+    /** Returns its address. */
+    private String startRedis(Path directory) throws Exception {
+        return keep(Backend.REDIS.start(Files.createDirectory(directory))).address();
     }
 
     private void run(Window.Operation operation, Lengths lengths) throws Exception {
@@ -175,6 +194,7 @@ final class UserTrial {
         ContinuationLoop loop = new ContinuationLoop(load);
         loop.begin(operation, latencies);
         sleepUntil(System.nanoTime() + TimeUnit.SECONDS.toNanos(lengths.settle()));
+        long processorBefore = processorNanos();
         latencies.discard();
         long overBefore = loop.over();
         long began = System.nanoTime();
@@ -182,14 +202,26 @@ final class UserTrial {
         long count = loop.over() - overBefore;
         double seconds = (double) (System.nanoTime() - began) / TimeUnit.SECONDS.toNanos(1);
         Histogram times = latencies.take();
+        long processorNanos = processorNanos() - processorBefore;
         loop.drain();
         tell(
-                "%s %d %.0f %.3f %.3f",
+                "%s %d %.0f %.3f %.3f %.2f",
                 LOAD,
                 load,
                 count / seconds,
                 millis(times.getValueAtPercentile(50)),
-                millis(times.getValueAtPercentile(99.9)));
+                millis(times.getValueAtPercentile(99.9)),
+                processorNanos / 1e3 / Math.max(1, count));
+    }
+
+    /** The processor time of this JVM and of the servers that it has started. Processes that have ended are missing. */
+    private static long processorNanos() {
+        return Stream.concat(
+                        Stream.of(ProcessHandle.current()),
+                        ProcessHandle.current().descendants())
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toNanos)
+                .sum();
     }
 
     private static double millis(long nanos) {

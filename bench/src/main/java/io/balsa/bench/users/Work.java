@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 
 /** What an application does over and over, and the other products that can do it. */
 enum Work {
-    REPLICATE_DURABLY("replicate, fsync", "jgroups-raft"),
+    REPLICATE_DURABLY("replicate, fsync", "jgroups-raft", Work.BARE),
     REPLICATE_IN_MEMORY("replicate, in memory", "jgroups-raft"),
-    PUT("put", "redis", "etcd"),
-    LOCK("lock and release", "redis", "etcd"),
+    PUT("put", "redis", Work.THREE_REDIS, "etcd"),
+    LOCK("lock and release", "redis", Work.THREE_REDIS, "etcd"),
     READ("strong read", "etcd");
 
     static final String BALSA = "balsa";
@@ -24,6 +24,12 @@ enum Work {
 
     /** Balsa with commands of 1 KB instead of 128 bytes. */
     static final String LARGE = "1 KB";
+
+    /** A {@link BareGroup}. */
+    static final String BARE = "bare";
+
+    /** A Redis server with two {@link RedisReplicas}. */
+    static final String THREE_REDIS = "three redis";
 
     private final String label;
     // It can't be changed.
@@ -65,6 +71,7 @@ enum Work {
             case BALSA -> Stream.concat(Stream.of(BEFORE), peers.stream()).toList();
             case BEFORE, QUICK -> peers;
             case ENCRYPTED, LARGE -> List.of(BALSA);
+            case BARE, THREE_REDIS -> List.of(peers.get(0));
             default -> List.of();
         };
     }

@@ -1,13 +1,16 @@
 package io.balsa.bench.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.bench.lock.Backend;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,10 +65,11 @@ class BenchCommandIT {
 
     @Test
     void measuresAGroupAsApplicationsUseIt() {
-        assertThat(asUsers("--only=in memory: balsa|fsync: (encrypted|1 KB|balsa)"))
+        assertThat(asUsers("--only=in memory: balsa|fsync: (encrypted|1 KB|balsa|bare)"))
                 .isZero();
         assertThat(output.toString())
                 .contains("1/1 replicate, in memory: balsa", "| encrypted / balsa |", "| 1 KB / balsa |")
+                .containsPattern("(?s)Processor time.*\\| replicate, fsync, bare \\| [1-9]")
                 .containsPattern(
                         "\\| replicate, in memory, balsa \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\|");
     }
@@ -80,6 +84,16 @@ class BenchCommandIT {
         assertThat(output.toString())
                 .containsPattern("(?s)since a change of the leader.*\\| put, before \\|[ 0|]*[1-9]");
         assertThat(lib).as("the launcher has run").isDirectoryContaining("glob:**/balsa-serve-*.jsa");
+    }
+
+    @Test
+    void measuresRedisWithTwoReplicas() {
+        Optional<String> missing = Backend.REDIS.reasonIfMissing();
+        // In continuous integration, a missing server fails the trial.
+        assumeTrue(missing.isEmpty() || System.getenv("CI") != null, missing::orElseThrow);
+
+        assertThat(asUsers("--only=put: three redis")).isZero();
+        assertThat(output.toString()).containsPattern("\\| put, three redis \\| [1-9]");
     }
 
     private static Path onlyOf(Path directory) throws IOException {

@@ -179,8 +179,8 @@ public interface Session extends TransactionClient, AutoCloseable {
      * once. They share one task of the target, so their exceptions are logged, and an interrupt reaches only one of them. If one of them
      * blocks, the target gets the others one by one, usually within 10 ms. Tasks of other threads are passed on at once.
      *
-     * <p>For each rejection by the target, one task of the network thread is logged and dropped. So use a target that accepts and runs
-     * all tasks. It must not run them on the calling thread, as {@link
+     * <p>For each rejection by the target, one task of the network thread is logged and dropped: the oldest that has not begun. So use a target that
+     * accepts and runs all tasks. It must not run them on the calling thread, as {@link
      * java.util.concurrent.ThreadPoolExecutor.CallerRunsPolicy} does: that is the only network thread of the session. If the
      * target rejects a task of another thread, {@code execute} throws there.
      *

@@ -207,6 +207,29 @@ class RaftGroupTest {
         assertThat(size(group, ReadConsistency.LINEARIZABLE)).isEqualTo(50);
     }
 
+    /** The second command is there before the first is answered, so the thread of the node goes on without a pause. The gate stands for a sync. */
+    @Test
+    void anAnswerDoesNotWaitForTheWorkOnALaterCommand() throws Exception {
+        Words state = new Words();
+        RaftGroup<Words> group = startAlone(() -> state);
+        for (int round = 0; round < 100; round++) {
+            CountDownLatch answered = new CountDownLatch(1);
+            CompletableFuture<CompletableFuture<byte[]>> second = new CompletableFuture<>();
+            state.inCommand = () -> {
+                if (!second.isDone()) {
+                    state.gate = answered;
+                    second.complete(propose(group, "tea=4"));
+                }
+            };
+            try {
+                get(propose(group, "tea=3"));
+            } finally {
+                answered.countDown();
+            }
+            assertThat(text(get(get(second)))).isEqualTo("3");
+        }
+    }
+
     /** Not each one does: a busy machine may delay an answer so much that another thread gives it. */
     @Test
     void quickContinuationsRunOnTheThreadOfTheNode() throws Exception {

@@ -23,6 +23,9 @@ final class Words implements ReplicatedState {
     /** Commands wait for this latch. */
     volatile CountDownLatch gate = new CountDownLatch(0);
 
+    /** Runs in each command, behind the gate. */
+    volatile Runnable inCommand = () -> {};
+
     /** If set, {@link #readState} throws it. */
     IOException readFailure;
 
@@ -52,6 +55,7 @@ final class Words implements ReplicatedState {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+        inCommand.run();
         String[] parts = new String(command, StandardCharsets.UTF_8).split("=", 2);
         if (parts.length < 2) {
             throw new IllegalStateException("planted");

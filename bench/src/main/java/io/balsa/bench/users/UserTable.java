@@ -63,13 +63,11 @@ final class UserTable {
     /** @param warmUpSeconds for which each trial has told its rate, at least */
     void print(int warmUpSeconds, PrintWriter out) {
         for (Figure figure : Figure.values()) {
-            List<String> columns = IntStream.of(UserTrial.LOADS)
-                    .mapToObj(load -> figure + " " + load)
-                    .toList();
-            out.printf(
-                    Locale.ROOT,
-                    "%n%s, by the number under way:%n%n| | 1 | 16 | 256 |%n|---|---|---|---|%n",
-                    figure.title);
+            List<String> columns = printHead(
+                    out,
+                    figure.title + ", by the number under way",
+                    figure.name(),
+                    UserTrial.LOADS.stream().map(UserTrial.Load::name).toList());
             figures.forEach((work, products) -> products.forEach((product, values) -> {
                 printRow(out, work.label() + ", " + product, figure.format, values, columns);
                 for (String other : work.yardsticksOf(product)) {
@@ -85,21 +83,27 @@ final class UserTable {
     }
 
     private void printSeconds(PrintWriter out, String mark, String since, int count) {
-        List<String> seconds =
-                IntStream.rangeClosed(1, count).mapToObj(String::valueOf).toList();
-        List<String> columns =
-                seconds.stream().map(second -> mark + " " + second).toList();
-        out.printf(
-                Locale.ROOT,
-                "%nOperations in each second since %s, 256 under way:%n%n| | %s |%n|---|%s%n",
-                since,
-                String.join(" | ", seconds),
-                "---|".repeat(count));
+        List<String> columns = printHead(
+                out,
+                "Operations in each second since " + since + ", 256 under way",
+                mark,
+                IntStream.rangeClosed(1, count).mapToObj(String::valueOf).toList());
         figures.forEach((work, products) -> products.forEach((product, values) -> {
             if (values.containsKey(mark + " 1")) {
                 printRow(out, work.label() + ", " + product, "%,.0f", values, columns);
             }
         }));
+    }
+
+    /** Returns the names of the figures in the columns. */
+    private static List<String> printHead(PrintWriter out, String title, String kind, List<String> heads) {
+        out.printf(
+                Locale.ROOT,
+                "%n%s:%n%n| | %s |%n|---|%s%n",
+                title,
+                String.join(" | ", heads),
+                "---|".repeat(heads.size()));
+        return heads.stream().map(head -> kind + " " + head).toList();
     }
 
     private static Map<String, List<Double>> ratios(Map<String, List<Double>> ours, Map<String, List<Double>> theirs) {

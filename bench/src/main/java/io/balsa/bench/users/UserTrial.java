@@ -34,13 +34,15 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The JVM of one trial of {@link AsUsers}. The completion of each operation starts the next one. It prints how many were completed in each second
- * since its own start, and then the figures of each load. After puts at Balsa's servers, it prints the first seconds of a new leader.
+ * since its own start, and then the figures of each load. At servers, it then measures the small loads again, since their compilers were busy at
+ * first. After puts at Balsa's servers, it prints the first seconds of a new leader.
  */
 final class UserTrial {
     static final String SECOND = "@second";
     static final String LOAD = "@load";
     static final String NEW_LEADER = "@leader";
-    static final int[] LOADS = {1, 16, 256};
+    static final List<Load> LOADS = List.of(
+            new Load(1, false), new Load(16, false), new Load(256, false), new Load(1, true), new Load(16, true));
     static final int NEW_LEADER_SECONDS = 5;
 
     private static final int WARM_UP_LOAD = 256;
@@ -58,6 +60,14 @@ final class UserTrial {
 
     /** How long each part of the trial takes, in seconds. */
     record Lengths(int warmUp, int settle, int measure) {}
+
+    /** @param isLater whether it repeats an earlier load, for half of the time and without settling */
+    record Load(int underWay, boolean isLater) {
+        /** One word. */
+        String name() {
+            return underWay + (isLater ? "-later" : "");
+        }
+    }
 
     private UserTrial() {}
 
@@ -84,11 +94,10 @@ final class UserTrial {
         ScratchDirectory directory = ScratchDirectory.create();
         trial.parts.push(directory::delete);
         try {
+            Work work = Work.valueOf(arguments[0]);
             trial.run(
-                    trial.open(
-                            Work.valueOf(arguments[0]),
-                            arguments[1],
-                            directory.path().toAbsolutePath()),
+                    work,
+                    trial.open(work, arguments[1], directory.path().toAbsolutePath()),
                     new Lengths(
                             Integer.parseInt(arguments[2]),
                             Integer.parseInt(arguments[3]),
@@ -114,10 +123,10 @@ final class UserTrial {
                         case Work.BALSA, Work.LARGE -> EmbeddedGroup.start(setting, member -> {});
                         case Work.ENCRYPTED -> EmbeddedGroup.start(setting, member -> member.encryption(KEYS));
                         case Work.QUICK -> EmbeddedGroup.start(setting, RaftGroup.Builder::quickContinuations);
-                        case Work.BARE -> new BareGroup(directory);
+                        case Work.BARE, Work.BARE_LARGE -> new BareGroup(directory);
                         default -> Products.named(product).start(setting);
                     });
-            byte[] command = product.equals(Work.LARGE) ? LARGE_CONTENT : CONTENT;
+            byte[] command = product.endsWith(Work.LARGE) ? LARGE_CONTENT : CONTENT;
             return completion -> group.submit(command, completion);
         }
         Backend backend =
@@ -159,7 +168,7 @@ final class UserTrial {
         return keep(Backend.REDIS.start(Files.createDirectory(directory))).address();
     }
 
-    private void run(Window.Operation operation, Lengths lengths) throws Exception {
+    private void run(Work work, Window.Operation operation, Lengths lengths) throws Exception {
         long beganNanos = System.nanoTime()
                 - TimeUnit.MILLISECONDS.toNanos(
                         ManagementFactory.getRuntimeMXBean().getUptime());
@@ -167,8 +176,16 @@ final class UserTrial {
         warmUp.begin(operation, latencies);
         long idleSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
         tellEachSecond(SECOND, warmUp, beganNanos, idleSeconds + lengths.warmUp());
-        for (int load : LOADS) {
-            measure(operation, load, lengths);
+        for (Load load : LOADS) {
+            if (!load.isLater()) {
+                measure(operation, load, Duration.ofSeconds(lengths.settle()), Duration.ofSeconds(lengths.measure()));
+            } else if (!work.replicates()) {
+                measure(
+                        operation,
+                        load,
+                        Duration.ZERO,
+                        Duration.ofSeconds(lengths.measure()).dividedBy(2));
+            }
         }
         if (changeOfLeader.isPresent()) {
             changeOfLeader.get().run();
@@ -190,24 +207,24 @@ final class UserTrial {
         loop.drain();
     }
 
-    private void measure(Window.Operation operation, int load, Lengths lengths) throws Exception {
-        ContinuationLoop loop = new ContinuationLoop(load);
+    private void measure(Window.Operation operation, Load load, Duration settle, Duration length) throws Exception {
+        ContinuationLoop loop = new ContinuationLoop(load.underWay());
         loop.begin(operation, latencies);
-        sleepUntil(System.nanoTime() + TimeUnit.SECONDS.toNanos(lengths.settle()));
+        sleepUntil(System.nanoTime() + settle.toNanos());
         long processorBefore = processorNanos();
         latencies.discard();
         long overBefore = loop.over();
         long began = System.nanoTime();
-        sleepUntil(began + TimeUnit.SECONDS.toNanos(lengths.measure()));
+        sleepUntil(began + length.toNanos());
         long count = loop.over() - overBefore;
         double seconds = (double) (System.nanoTime() - began) / TimeUnit.SECONDS.toNanos(1);
         Histogram times = latencies.take();
         long processorNanos = processorNanos() - processorBefore;
         loop.drain();
         tell(
-                "%s %d %.0f %.3f %.3f %.2f",
+                "%s %s %.0f %.3f %.3f %.2f",
                 LOAD,
-                load,
+                load.name(),
                 count / seconds,
                 millis(times.getValueAtPercentile(50)),
                 millis(times.getValueAtPercentile(99.9)),

@@ -28,6 +28,9 @@ enum Work {
     /** A {@link BareGroup}. */
     static final String BARE = "bare";
 
+    /** A {@link BareGroup} with commands of 1 KB. */
+    static final String BARE_LARGE = BARE + " " + LARGE;
+
     /** A Redis server with two {@link RedisReplicas}. */
     static final String THREE_REDIS = "three redis";
 
@@ -59,6 +62,9 @@ enum Work {
         }
         products.addAll(List.of(BEFORE, BALSA));
         products.addAll(peers);
+        if (this == REPLICATE_DURABLY) {
+            products.add(BARE_LARGE);
+        }
         if (replicates()) {
             products.add(QUICK);
         }
@@ -71,6 +77,7 @@ enum Work {
             case BALSA -> Stream.concat(Stream.of(BEFORE), peers.stream()).toList();
             case BEFORE, QUICK -> peers;
             case ENCRYPTED, LARGE -> List.of(BALSA);
+            case BARE_LARGE -> List.of(BARE);
             case BARE, THREE_REDIS -> List.of(peers.get(0));
             default -> List.of();
         };

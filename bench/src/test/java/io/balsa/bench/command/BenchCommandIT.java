@@ -69,6 +69,7 @@ class BenchCommandIT {
                 .isZero();
         assertThat(output.toString())
                 .contains("1/1 replicate, in memory: balsa", "| encrypted / balsa |", "| 1 KB / balsa |")
+                .contains("| bare 1 KB / bare |")
                 .containsPattern("(?s)Processor time.*\\| replicate, fsync, bare \\| [1-9]")
                 .containsPattern(
                         "\\| replicate, in memory, balsa \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\|");
@@ -82,6 +83,8 @@ class BenchCommandIT {
 
         assertThat(asUsers("--only=put: before", "--before=" + jar)).isZero();
         assertThat(output.toString())
+                .contains("| | 1 | 16 | 256 | 1-later | 16-later |")
+                .containsPattern("\\| put, before( \\| [0-9,]+){3}( \\| [1-9][0-9,]*){2} \\|")
                 .containsPattern("(?s)since a change of the leader.*\\| put, before \\|[ 0|]*[1-9]");
         assertThat(lib).as("the launcher has run").isDirectoryContaining("glob:**/balsa-serve-*.jsa");
     }

@@ -26,9 +26,11 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Measures what an application gets of Balsa and of other products, from the start of its JVM on.",
-            "Each trial is a JVM without flags. It warms up with 256 operations under way, then measures 1, 16 and 256. At"
-                    + " servers, it then measures 1 and 16 again. The completion of an operation starts the next one. The products take turns. Prints tables in"
-                    + " Markdown."
+            "Each trial is a JVM without flags. It warms up with 256 operations under way, then measures 1, 16 and 256. The"
+                    + " completion of an operation starts the next one. The products take turns. Prints tables in"
+                    + " Markdown.",
+            "At servers, it then measures 1 and 16 again, at once and for half of the time. These are the columns 1-later"
+                    + " and 16-later."
         })
 public final class AsUsers implements Callable<Integer> {
     @Spec

@@ -39,6 +39,9 @@ final class BareGroup implements ReplicationGroup {
     private final Selector answers = keep(Selector.open());
     private volatile boolean isClosed;
 
+    /** How many bytes the leader has begun to send. The followers read it, so that they do not sync a part of a batch. */
+    private volatile long sentBytes;
+
     /** The most bytes that one follower has synced. Used by the leader's thread. */
     private long confirmedBytes;
 
@@ -90,20 +93,22 @@ final class BareGroup implements ReplicationGroup {
 
     private Void lead(BareLog log) throws IOException, InterruptedException {
         List<Command> batch = new ArrayList<>();
-        long sentBytes = 0;
+        long batchedBytes = 0;
         while (true) {
             batch.add(waiting.take());
             waiting.drainTo(batch);
             ByteBuffer bytes = log.emptyBuffer();
             batch.forEach(command -> bytes.put(command.bytes()));
+            batchedBytes += bytes.position();
+            sentBytes = batchedBytes;
             for (SocketChannel follower : followers) {
                 ByteBuffer message = bytes.slice(0, bytes.position());
                 while (message.hasRemaining()) {
                     follower.write(message);
                 }
             }
-            sentBytes += log.syncBuffer();
-            while (confirmedBytes < sentBytes) {
+            log.syncBuffer();
+            while (confirmedBytes < batchedBytes) {
                 answers.select(this::readAnswers);
             }
             batch.forEach(command -> command.completion().done(null));
@@ -124,11 +129,14 @@ final class BareGroup implements ReplicationGroup {
         }
     }
 
-    private static Void follow(SocketChannel leader, BareLog log) throws IOException {
+    private Void follow(SocketChannel leader, BareLog log) throws IOException {
         ByteBuffer answer = ByteBuffer.allocateDirect(Long.BYTES);
         long syncedBytes = 0;
         while (true) {
-            read(leader, log.emptyBuffer());
+            ByteBuffer bytes = log.emptyBuffer();
+            do {
+                read(leader, bytes);
+            } while (bytes.hasRemaining() && syncedBytes + bytes.position() < sentBytes);
             syncedBytes += log.syncBuffer();
             leader.write(answer.clear().putLong(0, syncedBytes));
         }

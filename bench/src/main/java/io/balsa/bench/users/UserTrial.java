@@ -34,7 +34,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The JVM of one trial of {@link AsUsers}. The completion of each operation starts the next one. It prints how many were completed in each second
- * since its own start, and then the figures of each load. At servers, it then measures the small loads again, since their compilers were busy at
+ * since its own start, and then the figures of each load. At servers, it then measures the small loads again, since compilers were busy at
  * first. After puts at Balsa's servers, it prints the first seconds of a new leader.
  */
 final class UserTrial {

@@ -76,7 +76,8 @@ enum Work {
         return switch (product) {
             case BALSA -> Stream.concat(Stream.of(BEFORE), peers.stream()).toList();
             case BEFORE, QUICK -> peers;
-            case ENCRYPTED, LARGE -> List.of(BALSA);
+            case ENCRYPTED -> List.of(BALSA);
+            case LARGE -> List.of(BALSA, BARE_LARGE);
             case BARE_LARGE -> List.of(BARE);
             case BARE, THREE_REDIS -> List.of(peers.get(0));
             default -> List.of();

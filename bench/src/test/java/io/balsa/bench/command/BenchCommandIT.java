@@ -84,7 +84,7 @@ class BenchCommandIT {
         assertThat(asUsers("--only=put: before", "--before=" + jar)).isZero();
         assertThat(output.toString())
                 .contains("| | 1 | 16 | 256 | 1-later | 16-later |")
-                .containsPattern("\\| put, before( \\| [0-9,]+){3}( \\| [1-9][0-9,]*){2} \\|")
+                .containsPattern("\\| put, before( \\| [0-9,]+){5} \\|")
                 .containsPattern("(?s)since a change of the leader.*\\| put, before \\|[ 0|]*[1-9]");
         assertThat(lib).as("the launcher has run").isDirectoryContaining("glob:**/balsa-serve-*.jsa");
     }

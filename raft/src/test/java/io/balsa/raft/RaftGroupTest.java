@@ -36,6 +36,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,27 +208,29 @@ class RaftGroupTest {
         assertThat(size(group, ReadConsistency.LINEARIZABLE)).isEqualTo(50);
     }
 
-    /** The second command is there before the first is answered, so the thread of the node goes on without a pause. The gate stands for a sync. */
-    @Test
+    /**
+     * The first command proposes the second, which blocks until the first is answered. So the thread of the node goes from one to the other without a
+     * pause. After a slow turn the state has a thread of its own, and then nothing is tested. Therefore several groups try it.
+     */
+    @RepeatedTest(10)
     void anAnswerDoesNotWaitForTheWorkOnALaterCommand() throws Exception {
         Words state = new Words();
         RaftGroup<Words> group = startAlone(() -> state);
-        for (int round = 0; round < 100; round++) {
-            CountDownLatch answered = new CountDownLatch(1);
-            CompletableFuture<CompletableFuture<byte[]>> second = new CompletableFuture<>();
-            state.inCommand = () -> {
-                if (!second.isDone()) {
-                    state.gate = answered;
-                    second.complete(propose(group, "tea=4"));
-                }
-            };
-            try {
-                get(propose(group, "tea=3"));
-            } finally {
-                answered.countDown();
+        get(propose(group, "tea=2"));
+        CountDownLatch answered = new CountDownLatch(1);
+        CompletableFuture<CompletableFuture<byte[]>> second = new CompletableFuture<>();
+        state.inCommand = () -> {
+            if (!second.isDone()) {
+                state.gate = answered;
+                second.complete(propose(group, "tea=4"));
             }
-            assertThat(text(get(get(second)))).isEqualTo("3");
+        };
+        try {
+            get(propose(group, "tea=3"));
+        } finally {
+            answered.countDown();
         }
+        assertThat(text(get(get(second)))).isEqualTo("3");
     }
 
     /** Not each one does: a busy machine may delay an answer so much that another thread gives it. */

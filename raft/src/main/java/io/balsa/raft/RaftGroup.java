@@ -277,7 +277,7 @@ public final class RaftGroup<M> implements AutoCloseable {
         /**
          * Says that the continuations of your futures are usually quick. Answers that come on the node's own thread then complete their futures there,
          * between its other work. Default: other threads do that, and the change of thread takes time. So chains of commands run up to
-         * 2.2 times as fast with this setting.
+         * twice as fast with this setting.
          *
          * <p>A continuation may still block. Each time, the node stands still for 5 to 10 ms, until another thread goes on with its work. Other answers and
          * the listeners keep the {@link #executor}, which must have threads of its own. With Netty 4.1 this setting has no effect.

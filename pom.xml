@@ -568,7 +568,7 @@
             <forkCount>${balsa.test.forks}</forkCount>
             <groups>${balsa.test.groups}</groups>
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
-            <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true -Dbalsa.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true</argLine>
             <printSummary>${balsa.test.summary}</printSummary>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
@@ -586,7 +586,7 @@
             <forkCount>${balsa.test.forks}</forkCount>
             <groups>${balsa.test.groups}</groups>
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
-            <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true -Dbalsa.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true</argLine>
             <printSummary>${balsa.test.summary}</printSummary>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>

@@ -3,7 +3,7 @@ package io.balsa.backends;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.statemachine.node.TestPorts;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ public final class TestServers {
 
     /** Free ports on loopback, all different. Another process may take one before a server binds it. */
     public static List<Integer> freePorts(int count) {
-        return TestPorts.free(count);
+        return LocalPorts.free(count);
     }
 
     /** A port on loopback that refuses connections, and that no other process gets until this is closed. */

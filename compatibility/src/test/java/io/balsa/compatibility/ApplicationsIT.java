@@ -3,7 +3,7 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.compatibility.Program.Ended;
-import io.balsa.statemachine.node.TestPorts;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ class ApplicationsIT {
                 application,
                 "shop.Shop",
                 "--balsa.node-id=n1",
-                "--balsa.nodes.n1=127.0.0.1:" + TestPorts.free(),
+                "--balsa.nodes.n1=127.0.0.1:" + LocalPorts.free(),
                 "--balsa.in-memory=true",
                 "--spring.main.web-application-type=none");
         assertThat(ended.output()).contains(LOCKED).anyMatch(line -> line.contains(" INFO ") && line.contains("balsa"));

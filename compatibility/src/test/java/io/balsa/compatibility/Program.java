@@ -2,7 +2,7 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.node.TestPorts;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ final class Program {
                 new ArrayList<>(List.of(jdk.java(), "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(program);
         command.add(directory.resolve("data").toString());
-        TestPorts.free(PORTS).forEach(port -> command.add(port.toString()));
+        LocalPorts.free(PORTS).forEach(port -> command.add(port.toString()));
         command.addAll(List.of(arguments));
         Path output = directory.resolve("output");
         Path errors = directory.resolve("errors");

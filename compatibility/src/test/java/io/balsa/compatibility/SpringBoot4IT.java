@@ -2,10 +2,10 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.spring.BalsaLock;
 import io.balsa.spring.ConfigurationChangedEvent;
 import io.balsa.spring.CurrentLock;
-import io.balsa.statemachine.node.TestPorts;
 import io.balsa.statemachine.session.Session;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,7 @@ class SpringBoot4IT {
         try (ConfigurableApplicationContext context = SpringApplication.run(
                 Application.class,
                 "--balsa.node-id=n1",
-                "--balsa.nodes.n1=127.0.0.1:" + TestPorts.free(),
+                "--balsa.nodes.n1=127.0.0.1:" + LocalPorts.free(),
                 "--balsa.in-memory=true",
                 "--spring.main.banner-mode=off",
                 "--logging.level.root=warn",
@@ -65,7 +65,7 @@ class SpringBoot4IT {
         try (ConfigurableApplicationContext context = SpringApplication.run(
                 Application.class,
                 "--balsa.node-id=n1",
-                "--balsa.nodes.n1=127.0.0.1:" + TestPorts.free(),
+                "--balsa.nodes.n1=127.0.0.1:" + LocalPorts.free(),
                 "--balsa.in-memory=true",
                 "--spring.config.import=balsa:config/shop/",
                 "--spring.main.banner-mode=off",

@@ -1,9 +1,9 @@
 package io.balsa.lock;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.node.CoordinationNode;
-import io.balsa.statemachine.node.TestPorts;
 import io.balsa.statemachine.session.Session;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ class ClosedSessionTest {
     void everyRequestSaysThatTheSessionIsClosedAndWasNotSent() {
         Map<String, ThrowingCallable> requests = new LinkedHashMap<>();
         try (CoordinationNode node = CoordinationNode.builder("n1")
-                .member("n1", "127.0.0.1:" + TestPorts.free())
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .inMemory()
                 .start()) {
             Session session = node.openSession();

@@ -3,11 +3,11 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.LockGrant;
@@ -120,7 +120,7 @@ class BackupCommandsTest {
     @Test
     void aBackupThatFailsWritesNothingIntoThePipe() throws Exception {
         Path out = temporary.resolve("out");
-        Process process = process("backup", "save", "-", "--cluster=127.0.0.1:" + FreePorts.next(), "--timeout=1s")
+        Process process = process("backup", "save", "-", "--cluster=127.0.0.1:" + LocalPorts.free(), "--timeout=1s")
                 .redirectOutput(out.toFile())
                 .redirectError(temporary.resolve("err").toFile())
                 .start();
@@ -279,8 +279,8 @@ class BackupCommandsTest {
         restore("orders-2").succeeded();
         CoordinationNode.Builder n2 = CoordinationNode.builder("n2");
         CoordinationNode.Builder n3 = CoordinationNode.builder("n3");
-        String second = "127.0.0.1:" + FreePorts.next();
-        String third = "127.0.0.1:" + FreePorts.next();
+        String second = "127.0.0.1:" + LocalPorts.free();
+        String third = "127.0.0.1:" + LocalPorts.free();
         for (CoordinationNode.Builder founder : List.of(n2, n3)) {
             founder.clusterId("orders-2")
                     .inMemory()

@@ -3,9 +3,9 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.StateClient;
@@ -27,9 +27,9 @@ class BackupOfBusyClusterTest {
     Path temporary;
 
     private final Map<String, String> addresses = new TreeMap<>(Map.of(
-            "n1", "127.0.0.1:" + FreePorts.next(),
-            "n2", "127.0.0.1:" + FreePorts.next(),
-            "n3", "127.0.0.1:" + FreePorts.next()));
+            "n1", "127.0.0.1:" + LocalPorts.free(),
+            "n2", "127.0.0.1:" + LocalPorts.free(),
+            "n3", "127.0.0.1:" + LocalPorts.free()));
 
     private CoordinationNode.Builder builder(String id, String clusterId) {
         CoordinationNode.Builder builder = CoordinationNode.builder(id)

@@ -3,10 +3,10 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.json.JsonWriter;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Transcript;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -147,8 +147,8 @@ class CommandsTest {
     @Test
     void statusWithoutALeaderHasItsOwnExitCode() {
         try (CoordinationNode alone = CoordinationNode.builder("a")
-                .member("a", "127.0.0.1:" + FreePorts.next())
-                .member("b", "127.0.0.1:" + FreePorts.next())
+                .member("a", "127.0.0.1:" + LocalPorts.free())
+                .member("b", "127.0.0.1:" + LocalPorts.free())
                 .inMemory()
                 .start()) {
             Cli.Result result = Cli.runAt(alone.clientAddress(), "status", "--output", "json");

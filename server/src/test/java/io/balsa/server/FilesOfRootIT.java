@@ -2,8 +2,8 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class FilesOfRootIT {
         config = Files.writeString(
                 temporary.resolve("n1.yaml"),
                 "cluster: {id: orders}\nnode: {id: n1, data_directory: %s, client_port: %d}\nlog: {storage: chronicle}\nnodes: [{id: n1, address: 127.0.0.1, port: %d}]\n"
-                        .formatted(data, FreePorts.next(), FreePorts.next()));
+                        .formatted(data, LocalPorts.free(), LocalPorts.free()));
     }
 
     private JarProcess serve(List<String> wrapper) {

@@ -3,8 +3,8 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -25,7 +25,7 @@ class FilesOfRootTest {
     @TempDir
     Path temporary;
 
-    private final int port = FreePorts.next();
+    private final int port = LocalPorts.free();
 
     @BeforeEach
     void giveTheDirectoryToTheService() throws IOException {

@@ -3,9 +3,9 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Path;
@@ -22,8 +22,8 @@ class MemberCommandsTest {
     /** On a busy machine, heartbeats may be late by more than the usual half of a second. Then another node would lead. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
-    private final String first = "127.0.0.1:" + FreePorts.next();
-    private final String second = "127.0.0.1:" + FreePorts.next();
+    private final String first = "127.0.0.1:" + LocalPorts.free();
+    private final String second = "127.0.0.1:" + LocalPorts.free();
 
     private CoordinationNode.Builder builder(String id) {
         return CoordinationNode.builder(id)
@@ -96,7 +96,7 @@ class MemberCommandsTest {
     /** Both nodes have other addresses than before, so neither finds the other. */
     @Test
     void aNodeThatMovedIsFoundAgainIfItHasItsData(@TempDir Path directory) {
-        String nowhere = "127.0.0.1:" + FreePorts.next();
+        String nowhere = "127.0.0.1:" + LocalPorts.free();
         try (CoordinationNode n1 = node("n1", first, directory.resolve("n1")).start();
                 CoordinationNode n2 = node("n2", second, directory.resolve("n2"))
                         .member("n1", first)
@@ -108,8 +108,8 @@ class MemberCommandsTest {
                     .until(() -> n2.members().isLearner(n2.id())
                             && n2.status().leader().isPresent());
         }
-        String moved = "127.0.0.1:" + FreePorts.next();
-        try (CoordinationNode n1 = node("n1", "127.0.0.1:" + FreePorts.next(), directory.resolve("n1"))
+        String moved = "127.0.0.1:" + LocalPorts.free();
+        try (CoordinationNode n1 = node("n1", "127.0.0.1:" + LocalPorts.free(), directory.resolve("n1"))
                 .start()) {
             await().atMost(JarProcess.PATIENCE).until(() -> n1.status().leader().isPresent());
             try (CoordinationNode other = node("n2", moved, directory.resolve("other"))
@@ -149,7 +149,7 @@ class MemberCommandsTest {
 
     @Test
     void aNodeThatIsDownCanBeRemovedUnlessTheMajorityNeedsIt() {
-        String third = "127.0.0.1:" + FreePorts.next();
+        String third = "127.0.0.1:" + LocalPorts.free();
         try (CoordinationNode n1 = builder("n1")
                         .member("n2", second)
                         .member("n3", third)

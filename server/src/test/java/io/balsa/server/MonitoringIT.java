@@ -3,8 +3,8 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
@@ -27,7 +27,7 @@ class MonitoringIT {
 
     @Test
     void theJarServesProbesMetricsAndTheConsoleAndLogsInJson() throws Exception {
-        int port = FreePorts.next();
+        int port = LocalPorts.free();
         try (JarProcess node = JarProcess.start(directory, serve(port, "logging: {level: info, format: json}"))) {
             node.awaitLine(line -> line.startsWith("ready:"));
             await().atMost(JarProcess.PATIENCE).until(() -> get(port, "/readyz").statusCode() == 200);

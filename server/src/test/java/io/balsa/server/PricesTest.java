@@ -3,13 +3,13 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.Repository;
 import java.io.BufferedReader;
 import java.io.File;
@@ -68,7 +68,7 @@ class PricesTest {
     void compileWithAddressesOfThisMachine() throws IOException {
         String source = Files.readString(Repository.file("server/src/test/java/io/balsa/server/Prices.java"));
         for (int i = 1; i <= IDS.size(); i++) {
-            int port = FreePorts.next();
+            int port = LocalPorts.free();
             ports.put("n" + i, port);
             source = source.replace("10.0.0." + i + ":7101", "127.0.0.1:" + port);
         }

@@ -3,7 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.server.support.FreePorts;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
@@ -38,7 +38,7 @@ class PrometheusIT {
         List<Integer> httpPorts = new ArrayList<>();
         try {
             for (String id : cluster.ids()) {
-                int port = FreePorts.next();
+                int port = LocalPorts.free();
                 httpPorts.add(port);
                 Path file = cluster.configure(id);
                 Files.writeString(
@@ -47,7 +47,7 @@ class PrometheusIT {
                 processes.add(JarProcess.start(directory, List.of("serve", "--config", file.toString())));
             }
             processes.forEach(node -> node.awaitLine(line -> line.startsWith("ready:")));
-            int prometheus = FreePorts.next();
+            int prometheus = LocalPorts.free();
             Process server = startPrometheus(prometheus, httpPorts);
             try {
                 awaitAnswer(prometheus, "query?query=sum(up)", "\"3\"");

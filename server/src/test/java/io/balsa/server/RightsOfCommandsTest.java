@@ -7,9 +7,9 @@ import io.balsa.cap.CapManager;
 import io.balsa.cap.CapOptions;
 import io.balsa.cap.CapService;
 import io.balsa.cap.EmbeddedCapNode;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.access.AccessEvent;
 import io.balsa.statemachine.access.AccessObserver;
@@ -151,7 +151,7 @@ class RightsOfCommandsTest {
         CapOptions options = CapOptions.read(Map.of("cap.strategy", "cp"));
         AtomicReference<CapService> service = new AtomicReference<>();
         node = CoordinationNode.builder("n1")
-                .member("n1", "127.0.0.1:" + FreePorts.next())
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .clusterId("secured")
                 .clientService(rest -> {
                     service.set(new CapService(rest, options, SystemClock.INSTANCE));
@@ -175,7 +175,7 @@ class RightsOfCommandsTest {
         await().atMost(JarProcess.PATIENCE).until(() -> node.status().leader().isPresent());
         // Only a node that was a member can be restored.
         String cluster = "--cluster=" + node.clientAddress();
-        String unused = "127.0.0.1:" + FreePorts.next();
+        String unused = "127.0.0.1:" + LocalPorts.free();
         Cli.run(List.of("member", "add", "n2", unused, cluster)).succeeded();
         Cli.run(List.of("member", "remove", "n2", cluster)).succeeded();
         try (StateClient application = node.withoutSession(SessionOptions.defaults())) {

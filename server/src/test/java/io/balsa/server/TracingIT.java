@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class TracingIT {
 
     @Test
     void aCollectorThatCannotBeReachedCostsOneLineInTheLog() throws IOException {
-        int port = FreePorts.next();
+        int port = LocalPorts.free();
         JarCluster cluster = JarCluster.of(directory, 1);
         try (JarProcess node = serve(cluster, "sample: 1, endpoint: 'http://127.0.0.1:" + port + "'")) {
             put(cluster);

@@ -1,7 +1,7 @@
 package io.balsa.server;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.node.ServedNode;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.Transcript;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class TranscriptsTest {
             String address = node.node().clientAddress();
             new Transcript(
                             new BalsaShell(directory, address, node.http()),
-                            Map.of("node", address, "unused", "127.0.0.1:" + FreePorts.next()))
+                            Map.of("node", address, "unused", "127.0.0.1:" + LocalPorts.free()))
                     .play(SCRIPTS.resolve(name));
         }
     }

@@ -1,6 +1,5 @@
 package io.balsa.bench.balsa;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
@@ -9,6 +8,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -157,7 +157,7 @@ public final class BalsaGroup implements ReplicationGroup {
     private void buildNodes(Setting setting, LogStorageKind log, Variation variation) throws IOException {
         Map<NodeId, HostAndPort> addresses = new TreeMap<>();
         for (int i = 1; i <= setting.nodes(); i++) {
-            addresses.put(NodeId.of("n" + i), new HostAndPort("127.0.0.1", freePort()));
+            addresses.put(NodeId.of("n" + i), new HostAndPort("127.0.0.1", LocalPorts.free()));
         }
         LocalNetwork local = new LocalNetwork();
         // Without a network and a disk to wait for, nodes gain nothing from their own threads.
@@ -204,11 +204,6 @@ public final class BalsaGroup implements ReplicationGroup {
             node.transport(variation.transport().apply(transport));
             nodes.add(keep(node.build()));
         }
-    }
-
-    /** Free a moment ago: each node must know the others' ports before it listens on its own. */
-    static int freePort() throws IOException {
-        return LoopbackPorts.freeTcp(1).get(0);
     }
 
     /** Waits until one of some nodes leads: until it has applied a command. */

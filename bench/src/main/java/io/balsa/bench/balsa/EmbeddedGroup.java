@@ -1,12 +1,12 @@
 package io.balsa.bench.balsa;
 
 import io.balsa.bench.peer.Deadline;
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.ReplicatedState;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class EmbeddedGroup implements ReplicationGroup {
     public static EmbeddedGroup start(Setting setting, Consumer<RaftGroup.Builder<?>> options) throws Exception {
         EmbeddedGroup group = new EmbeddedGroup();
         try {
-            List<Integer> ports = LoopbackPorts.freeTcp(setting.nodes());
+            List<Integer> ports = LocalPorts.free(setting.nodes());
             List<RaftGroup<Counter>> started = new ArrayList<>();
             for (int i = 1; i <= setting.nodes(); i++) {
                 RaftGroup.Builder<Counter> description = describe(setting, ports, "n" + i);

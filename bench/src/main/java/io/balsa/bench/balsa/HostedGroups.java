@@ -6,6 +6,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
@@ -76,7 +77,7 @@ public final class HostedGroups implements AutoCloseable {
     private void startHosts() throws IOException {
         Map<NodeId, HostAndPort> addresses = new TreeMap<>();
         for (int i = 1; i <= HOSTS; i++) {
-            addresses.put(NodeId.of("h" + i), new HostAndPort("127.0.0.1", BalsaGroup.freePort()));
+            addresses.put(NodeId.of("h" + i), new HostAndPort("127.0.0.1", LocalPorts.free()));
         }
         addresses.forEach((id, address) -> {
             NodeIdentity identity = new NodeIdentity(CLUSTER, id, NodeIdentity.randomId(), NodeIdentity.randomId(), "");

@@ -1,9 +1,9 @@
 package io.balsa.bench.cap;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.cap.gossip.Compression;
 import io.balsa.cap.gossip.MemberGossip;
 import io.balsa.cap.map.EventualMaps;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class CapNodes implements AutoCloseable {
 
     /** @param logs for the logs of all nodes; empty to keep them in memory */
     static CapNodes start(int count, Optional<Path> logs) throws IOException {
-        List<Integer> ports = LoopbackPorts.freeTcp(count);
+        List<Integer> ports = LocalPorts.free(count);
         List<NodeId> ids = IntStream.rangeClosed(1, count)
                 .mapToObj(number -> NodeId.of("n" + number))
                 .toList();

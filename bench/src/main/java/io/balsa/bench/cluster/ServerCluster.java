@@ -1,7 +1,7 @@
 package io.balsa.bench.cluster;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.network.NettyRaftService;
@@ -85,7 +85,7 @@ public final class ServerCluster implements AutoCloseable {
     }
 
     private void chooseMembers() throws IOException {
-        List<Integer> ports = LoopbackPorts.freeTcp(2 * NODES);
+        List<Integer> ports = LocalPorts.free(2 * NODES);
         for (int i = 0; i < NODES; i++) {
             members.add(new Member("n" + (i + 1), ports.get(i), ports.get(NODES + i)));
         }

@@ -1,10 +1,10 @@
 package io.balsa.bench.lock;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.consul.ConsulLock;
 import io.balsa.lock.consul.ConsulLockOptions;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class ConsulLockService implements LockService {
 
     static ConsulLockService start(Path directory) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
-        ConsulLockService service = new ConsulLockService(LoopbackPorts.freeTcp(3 * SERVERS));
+        ConsulLockService service = new ConsulLockService(LocalPorts.free(3 * SERVERS));
         for (int i = 0; i < SERVERS; i++) {
             service.start(i, program, directory.resolve("server" + (i + 1)));
         }

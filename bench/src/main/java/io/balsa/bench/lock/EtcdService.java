@@ -1,7 +1,7 @@
 package io.balsa.bench.lock;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.lock.DistributedLock;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class EtcdService implements LockService {
 
     static EtcdService start(Path directory) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
-        List<Integer> ports = LoopbackPorts.freeTcp(2 * MEMBERS);
+        List<Integer> ports = LocalPorts.free(2 * MEMBERS);
         EtcdService service = new EtcdService(ports.subList(0, MEMBERS));
         service.start(program, ports.subList(MEMBERS, 2 * MEMBERS), directory);
         return service;

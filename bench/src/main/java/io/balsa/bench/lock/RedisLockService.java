@@ -1,10 +1,10 @@
 package io.balsa.bench.lock;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.redis.RedisLock;
 import io.balsa.lock.redis.RedisLockOptions;
+import io.balsa.raft.assembly.LocalPorts;
 import io.lettuce.core.RedisURI;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class RedisLockService implements LockService {
 
     static RedisLockService start(Path directory) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
-        RedisLockService service = new RedisLockService(LoopbackPorts.freeTcp(1).get(0));
+        RedisLockService service = new RedisLockService(LocalPorts.free());
         service.start(program, directory);
         return service;
     }

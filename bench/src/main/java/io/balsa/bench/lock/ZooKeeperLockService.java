@@ -1,10 +1,10 @@
 package io.balsa.bench.lock;
 
-import io.balsa.bench.peer.LoopbackPorts;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;
 import io.balsa.lock.zookeeper.ZooKeeperLockOptions;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ final class ZooKeeperLockService implements LockService {
     }
 
     static ZooKeeperLockService start(Path directory) throws IOException, InterruptedException {
-        ZooKeeperLockService service = new ZooKeeperLockService(LoopbackPorts.freeTcp(3 * SERVERS));
+        ZooKeeperLockService service = new ZooKeeperLockService(LocalPorts.free(3 * SERVERS));
         Path logging = Files.writeString(directory.resolve("logback.xml"), LOGGING);
         for (int i = 0; i < SERVERS; i++) {
             service.start(i, directory.resolve("server" + (i + 1)), logging);

@@ -13,6 +13,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.File;
 import java.util.List;
 import java.util.UUID;
@@ -53,7 +54,7 @@ final class AeronClusterProduct extends PeerProduct {
 
     @Override
     PeerGroup.Replicator start(Setting setting, OpenParts parts) throws Exception {
-        List<Integer> ports = LoopbackPorts.freeUdp(PORTS_PER_NODE * setting.nodes());
+        List<Integer> ports = LocalPorts.free(PORTS_PER_NODE * setting.nodes());
         String driverDirectory = CommonContext.getAeronDirectoryName() + "-balsa-" + UUID.randomUUID();
         AeronCommands commands = new AeronCommands();
         CompletableFuture<Integer> elected = new CompletableFuture<>();

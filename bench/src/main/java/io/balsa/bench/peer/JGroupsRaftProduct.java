@@ -2,6 +2,7 @@ package io.balsa.bench.peer;
 
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -86,7 +87,7 @@ final class JGroupsRaftProduct extends PeerProduct {
 
     @Override
     PeerGroup.Replicator start(Setting setting, OpenParts parts) throws Exception {
-        List<Integer> ports = LoopbackPorts.freeTcp(setting.nodes());
+        List<Integer> ports = LocalPorts.free(setting.nodes());
         List<RaftHandle> nodes = new ArrayList<>();
         CompletableFuture<RaftHandle> elected = new CompletableFuture<>();
         for (int node = 0; node < setting.nodes(); node++) {

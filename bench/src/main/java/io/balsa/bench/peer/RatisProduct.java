@@ -3,6 +3,7 @@ package io.balsa.bench.peer;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.raft.assembly.LocalPorts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ final class RatisProduct extends PeerProduct {
 
     @Override
     PeerGroup.Replicator start(Setting setting, OpenParts parts) throws Exception {
-        List<Integer> ports = LoopbackPorts.freeTcp(setting.nodes());
+        List<Integer> ports = LocalPorts.free(setting.nodes());
         List<RaftPeer> members = new ArrayList<>();
         for (int port : ports) {
             members.add(RaftPeer.newBuilder()

@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.raft.assembly.LocalPorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class SofaJRaftProduct extends PeerProduct {
         // Its own way of finding a logger needs an old Logback.
         System.setProperty("sofa.middleware.log.disable", "true");
         Configuration members = new Configuration();
-        for (int port : LoopbackPorts.freeTcp(setting.nodes())) {
+        for (int port : LocalPorts.free(setting.nodes())) {
             members.addPeer(new PeerId("127.0.0.1", port));
         }
         List<Node> nodes = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.balsa.bench.peer;
 
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ final class ZooKeeperProduct extends PeerProduct {
     }
 
     private static List<QuorumPeerConfig> configs(Setting setting) throws Exception {
-        List<Integer> ports = LoopbackPorts.freeTcp(3 * setting.nodes());
+        List<Integer> ports = LocalPorts.free(3 * setting.nodes());
         List<QuorumPeerConfig> configs = new ArrayList<>();
         for (int node = 0; node < setting.nodes(); node++) {
             int number = node + 1;

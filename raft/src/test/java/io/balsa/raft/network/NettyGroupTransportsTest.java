@@ -3,10 +3,10 @@ package io.balsa.raft.network;
 import static io.balsa.raft.network.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.Members;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
@@ -32,7 +32,7 @@ class NettyGroupTransportsTest extends GroupTransportsContract {
             new TransportLimits(4 << 20, 4096, 8L << 20, 100, 1_000, 1_000, 2_000, 1, 20);
 
     private final Map<NodeId, HostAndPort> addresses = new TreeMap<>(Map.of(
-            A, new HostAndPort("127.0.0.1", Members.freePort()), B, new HostAndPort("127.0.0.1", Members.freePort())));
+            A, new HostAndPort("127.0.0.1", LocalPorts.free()), B, new HostAndPort("127.0.0.1", LocalPorts.free())));
     private final Map<NodeId, byte[]> storeIds = Map.of(A, NodeIdentity.randomId(), B, NodeIdentity.randomId());
 
     @AutoClose

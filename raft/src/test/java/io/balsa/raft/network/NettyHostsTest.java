@@ -5,10 +5,10 @@ import static io.balsa.raft.network.Patience.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.Members;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.MembershipChange;
@@ -79,7 +79,7 @@ class NettyHostsTest {
     @BeforeEach
     void makeHosts() {
         for (NodeId id : IDS) {
-            addresses.put(id, new HostAndPort("127.0.0.1", Members.freePort()));
+            addresses.put(id, new HostAndPort("127.0.0.1", LocalPorts.free()));
         }
         for (NodeId id : IDS) {
             Machine machine = new Machine(id);
@@ -316,7 +316,7 @@ class NettyHostsTest {
         groups.forEach(group -> commit(group, "one"));
         machines.values().forEach(machine -> machine.host.close());
         for (NodeId id : IDS) {
-            addresses.put(id, new HostAndPort("127.0.0.1", Members.freePort()));
+            addresses.put(id, new HostAndPort("127.0.0.1", LocalPorts.free()));
         }
         for (Machine machine : machines.values()) {
             begin(machine, CLUSTER);
@@ -328,7 +328,7 @@ class NettyHostsTest {
         // Once more for one host, without telling the others.
         Machine moved = machines.get(leaderOf("orders").id());
         moved.host.close();
-        addresses.put(moved.id, new HostAndPort("127.0.0.1", Members.freePort()));
+        addresses.put(moved.id, new HostAndPort("127.0.0.1", LocalPorts.free()));
         begin(moved, CLUSTER);
         groups.forEach(group -> start(moved, group));
         groups.forEach(group -> commit(group, "three"));

@@ -1,10 +1,10 @@
 package io.balsa.raft.node;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.balsa.raft.Members;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.memory.MemoryHardStateStorage;
@@ -40,7 +40,7 @@ public final class IdleGroups {
         int seconds = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 30;
         Map<NodeId, HostAndPort> addresses = new TreeMap<>();
         for (int i = 1; i <= 3; i++) {
-            addresses.put(NodeId.of("h" + i), new HostAndPort("127.0.0.1", Members.freePort()));
+            addresses.put(NodeId.of("h" + i), new HostAndPort("127.0.0.1", LocalPorts.free()));
         }
         List<RaftHost> hosts = new ArrayList<>();
         for (NodeId id : addresses.keySet()) {

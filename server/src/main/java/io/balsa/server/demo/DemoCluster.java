@@ -1,10 +1,9 @@
 package io.balsa.server.demo;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.NodeStatus;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,9 +30,8 @@ final class DemoCluster {
     DemoCluster(DemoProcesses processes, NodeProbe probe) throws IOException {
         this.processes = processes;
         this.probe = probe;
-        int[] ports = freePorts(2 * NODES);
         for (int i = 0; i < NODES; i++) {
-            nodes.add(new Node("n" + (i + 1), ports[i], ports[NODES + i]));
+            nodes.add(new Node("n" + (i + 1), LocalPorts.free(), LocalPorts.free()));
         }
         for (Node node : nodes) {
             Files.writeString(configFile(node.name), configuration(node));
@@ -108,23 +106,5 @@ final class DemoCluster {
             yaml.append("    port: ").append(member.peerPort).append('\n');
         }
         return yaml.toString();
-    }
-
-    /** Finds free ports. All of them are open at the same time for a moment, so that they differ. */
-    static int[] freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            int[] ports = new int[count];
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                ports[i] = socket.getLocalPort();
-            }
-            return ports;
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.server.demo;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.demo.PartitionNode.Question;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,10 +26,9 @@ final class PartitionCluster implements AutoCloseable {
     /** Describes a cluster, and starts its network. The nodes are started by {@link #start}. */
     PartitionCluster(DemoProcesses processes) throws IOException {
         this.processes = processes;
-        int[] free = DemoCluster.freePorts(NAMES.size());
         Map<String, Integer> ports = new LinkedHashMap<>();
         for (String name : NAMES) {
-            ports.put(name, free[ports.size()]);
+            ports.put(name, LocalPorts.free());
         }
         network = PartitionNetwork.start(ports);
         List<String> members = new ArrayList<>();

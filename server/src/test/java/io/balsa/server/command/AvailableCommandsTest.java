@@ -5,9 +5,9 @@ import io.balsa.cap.CapOptions;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.RegistryDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.BalsaShell;
 import io.balsa.server.node.CapStart;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.Transcript;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -38,7 +38,7 @@ class AvailableCommandsTest {
                 .clientService(CAP::before)
                 .inMemory();
         for (String id : List.of("n1", "n2", "n3")) {
-            builder.member(id, "127.0.0.1:" + FreePorts.next());
+            builder.member(id, "127.0.0.1:" + LocalPorts.free());
         }
         node = builder.start();
         CAP.begin(node);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.CapOptions;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.ExitCode;
 import io.balsa.server.node.CapStart;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class MapsOfChangedMembersTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final String first = "127.0.0.1:" + FreePorts.next();
-    private final String second = "127.0.0.1:" + FreePorts.next();
+    private final String first = "127.0.0.1:" + LocalPorts.free();
+    private final String second = "127.0.0.1:" + LocalPorts.free();
     private final List<Server> running = new ArrayList<>();
 
     /** A node as {@code balsa serve} runs it. */

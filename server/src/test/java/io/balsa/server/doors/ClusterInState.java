@@ -3,11 +3,11 @@ package io.balsa.server.doors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.ReleasedServer;
 import io.balsa.statemachine.session.SessionOptions;
@@ -152,8 +152,8 @@ final class ClusterInState implements AutoCloseable {
 
     /** Gives a node new addresses. */
     private void place(String id) {
-        ports.put(id, FreePorts.next());
-        clientPorts.put(id, FreePorts.next());
+        ports.put(id, LocalPorts.free());
+        clientPorts.put(id, LocalPorts.free());
     }
 
     private void start(String id, boolean isJoining) {

@@ -3,8 +3,8 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
@@ -38,8 +38,8 @@ class MonitoringFilesTest {
         used.addAll(metrics("monitoring/grafana-dashboard.json", "\"expr\":"));
         assertThat(used).contains("balsa_raft_leader_known", "balsa_data_size_bytes", "disk_free_bytes");
 
-        String first = "127.0.0.1:" + FreePorts.next();
-        String second = "127.0.0.1:" + FreePorts.next();
+        String first = "127.0.0.1:" + LocalPorts.free();
+        String second = "127.0.0.1:" + LocalPorts.free();
         try (CoordinationNode n1 = start("n1", first, second);
                 CoordinationNode n2 = start("n2", first, second);
                 MetricsPage page = new MetricsPage(directory, Duration.ofMillis(1))) {

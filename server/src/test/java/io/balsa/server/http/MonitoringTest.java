@@ -3,8 +3,8 @@ package io.balsa.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.http.api.HttpPorts;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -57,9 +57,9 @@ class MonitoringTest {
 
     @Test
     void aNodeWithoutAMajorityIsLiveAndSaysWhichMembersAreMissing() throws Exception {
-        int closedPort = FreePorts.next();
+        int closedPort = LocalPorts.free();
         try (CoordinationNode node = CoordinationNode.builder("n1")
-                .member("n1", "127.0.0.1:" + FreePorts.next())
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .member("n2", "127.0.0.1:" + closedPort)
                 .inMemory()
                 .start()) {

@@ -11,11 +11,11 @@ import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.server.support.FreePorts;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -206,7 +206,7 @@ class EditedListTest {
             silent.add(socket);
             ports.put(name, socket.getLocalPort());
         }
-        FOUNDERS.forEach(name -> ports.put(name, FreePorts.next()));
+        FOUNDERS.forEach(name -> ports.put(name, LocalPorts.free()));
         for (String id : FOUNDERS) {
             running.put(id, row.start(id, FOUNDERS, ports, data));
         }

@@ -1,6 +1,6 @@
 package io.balsa.server.node;
 
-import io.balsa.server.support.FreePorts;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,8 +9,8 @@ import java.nio.file.Path;
 
 /** Node n1, the only one of its cluster, at addresses that stay the same whatever its data and its configuration are. */
 public final class NodePlace {
-    private final int port = FreePorts.next();
-    private final int clientPort = FreePorts.next();
+    private final int port = LocalPorts.free();
+    private final int clientPort = LocalPorts.free();
 
     /**
      * Writes a configuration beside the data directory.

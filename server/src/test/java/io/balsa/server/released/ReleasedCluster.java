@@ -2,7 +2,7 @@ package io.balsa.server.released;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.server.support.FreePorts;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.Closeable;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class ReleasedCluster implements AutoCloseable {
     private void startNodes(Path directory) {
         Map<String, String> members = new TreeMap<>();
         for (String id : List.of("n1", "n2", "n3")) {
-            members.put(id, "127.0.0.1:" + FreePorts.next());
+            members.put(id, "127.0.0.1:" + LocalPorts.free());
         }
         for (String id : members.keySet()) {
             CoordinationNode.Builder builder =

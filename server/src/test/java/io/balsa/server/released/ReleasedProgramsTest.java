@@ -3,8 +3,8 @@ package io.balsa.server.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cap.CapOptions;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.node.CapStart;
-import io.balsa.server.support.FreePorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.File;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class ReleasedProgramsTest {
         if (CLIENTS.contains(program)) {
             runBesideANode(program);
         } else {
-            run(program, Integer.toString(FreePorts.next()));
+            run(program, Integer.toString(LocalPorts.free()));
         }
     }
 
@@ -63,7 +63,7 @@ class ReleasedProgramsTest {
         CapOptions options = CapOptions.read(Map.of("cap.maps.soft", "ap"));
         try (CapStart maps = new CapStart(Optional.of(options));
                 CoordinationNode node = CoordinationNode.builder("n1")
-                        .member("n1", "127.0.0.1:" + FreePorts.next())
+                        .member("n1", "127.0.0.1:" + LocalPorts.free())
                         .clientService(maps::before)
                         .inMemory()
                         .start()) {

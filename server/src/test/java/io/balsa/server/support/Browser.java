@@ -3,6 +3,7 @@ package io.balsa.server.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.json.JsonWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,7 +64,7 @@ public final class Browser implements AutoCloseable {
         for (String program : List.of("chromium", "chromedriver")) {
             Host.require(Host.has(program), program + " is not installed; scripts/install-test-servers installs it");
         }
-        int port = FreePorts.next();
+        int port = LocalPorts.free();
         ProcessBuilder builder = new ProcessBuilder("chromedriver", "--port=" + port)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("chromedriver.log").toFile());

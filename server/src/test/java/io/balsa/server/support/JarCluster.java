@@ -2,6 +2,7 @@ package io.balsa.server.support;
 
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.io.IOException;
@@ -38,8 +39,8 @@ public final class JarCluster implements AutoCloseable {
     private JarCluster(Path directory, int size) {
         this.directory = directory;
         for (int i = 1; i <= size; i++) {
-            peerPorts.put("n" + i, FreePorts.next());
-            clientPorts.put("n" + i, FreePorts.next());
+            peerPorts.put("n" + i, LocalPorts.free());
+            clientPorts.put("n" + i, LocalPorts.free());
         }
     }
 
@@ -123,8 +124,8 @@ public final class JarCluster implements AutoCloseable {
 
     /** Starts another node that waits to be added to the cluster, and waits until it is ready. */
     public JarProcess join(String id) {
-        peerPorts.put(id, FreePorts.next());
-        clientPorts.put(id, FreePorts.next());
+        peerPorts.put(id, LocalPorts.free());
+        clientPorts.put(id, LocalPorts.free());
         joining.add(id);
         return start(id);
     }

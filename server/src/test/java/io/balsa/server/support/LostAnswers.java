@@ -1,5 +1,6 @@
 package io.balsa.server.support;
 
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,7 @@ public final class LostAnswers implements AutoCloseable {
     public LostAnswers(int nodePort, Runnable atAnswer) throws IOException {
         this.nodePort = nodePort;
         this.atAnswer = atAnswer;
-        listener = new ServerSocket(FreePorts.next(), 16, InetAddress.getLoopbackAddress());
+        listener = new ServerSocket(LocalPorts.free(), 16, InetAddress.getLoopbackAddress());
         begin(this::accept);
     }
 

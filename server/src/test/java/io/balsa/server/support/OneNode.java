@@ -1,5 +1,6 @@
 package io.balsa.server.support;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 
 /** A node that is a cluster alone, and keeps its data in memory. */
@@ -8,7 +9,7 @@ public final class OneNode {
 
     public static CoordinationNode.Builder builder() {
         return CoordinationNode.builder("n1")
-                .member("n1", "127.0.0.1:" + FreePorts.next())
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .inMemory();
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.server.support;
 
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,8 +25,8 @@ public final class ThreeNodes implements AutoCloseable {
         this.clusterId = clusterId;
         this.folder = folder;
         for (String name : NAMES) {
-            ports.put(name, FreePorts.next());
-            clientPorts.put(name, FreePorts.next());
+            ports.put(name, LocalPorts.free());
+            clientPorts.put(name, LocalPorts.free());
         }
     }
 

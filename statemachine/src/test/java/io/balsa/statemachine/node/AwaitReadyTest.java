@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.port.NotReadyException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,7 @@ class AwaitReadyTest {
 
     @Test
     void namesEachMemberThatIsMissingWithItsAddressAndWhy() {
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = LocalPorts.free(2);
         try (CoordinationNode node = CoordinationNode.builder("n1")
                 .member("n1", "127.0.0.1:" + ports.get(0))
                 .member("n2", "127.0.0.1:" + ports.get(1))

@@ -2,6 +2,7 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
@@ -24,7 +25,7 @@ class LeftWatchesTest {
     @Test
     void leaveNothingAtTheNode() throws Exception {
         try (CoordinationNode node = CoordinationNode.builder("n1")
-                .member("n1", "127.0.0.1:" + TestPorts.free())
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .inMemory()
                 .start()) {
             Watcher left = new Watcher() {

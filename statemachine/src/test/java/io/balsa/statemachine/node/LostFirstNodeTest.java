@@ -3,6 +3,7 @@ package io.balsa.statemachine.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientResponse;
@@ -30,7 +31,7 @@ class LostFirstNodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    private final List<Integer> ports = TestCluster.freePorts(3);
+    private final List<Integer> ports = LocalPorts.free(3);
     private final Map<String, CoordinationNode> running = new TreeMap<>();
 
     @TempDir

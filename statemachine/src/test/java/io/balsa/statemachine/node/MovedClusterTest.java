@@ -2,6 +2,7 @@ package io.balsa.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -53,7 +54,7 @@ class MovedClusterTest {
     }
 
     private void move(String... ids) {
-        List<Integer> ports = TestCluster.freePorts(2 * ids.length);
+        List<Integer> ports = LocalPorts.free(2 * ids.length);
         for (int i = 0; i < ids.length; i++) {
             addresses.put(ids[i], "127.0.0.1:" + ports.get(2 * i));
             clientPorts.put(ids[i], ports.get(2 * i + 1));

@@ -8,6 +8,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.adapter.MissingRuntimeFlagsException;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.storage.RuntimeFlags;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -77,7 +78,7 @@ class NodeAssemblyTest {
     @Test
     @Tag("case-91")
     void aSecondStartOfARunningNodeChangesNothing(@TempDir Path directory) throws IOException {
-        List<Integer> ports = TestCluster.freePorts(4);
+        List<Integer> ports = LocalPorts.free(4);
         CoordinationNode.Builder first = node(directory, ports.get(0), ports.get(1));
         try (CoordinationNode running = first.start();
                 Session session = running.openSession()) {

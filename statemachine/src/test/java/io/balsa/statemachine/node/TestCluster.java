@@ -1,11 +1,9 @@
 package io.balsa.statemachine.node;
 
-import io.balsa.raft.assembly.LocalPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -56,11 +54,6 @@ public final class TestCluster implements AutoCloseable {
     /** Sets options of the nodes that are started from now on. */
     public void describe(UnaryOperator<CoordinationNode.Builder> more) {
         options = more;
-    }
-
-    /** Ports that were free a moment ago, all different. */
-    static List<Integer> freePorts(int count) {
-        return LocalPorts.free(count);
     }
 
     /** Starts nodes n1, n2, … with their data in memory, each with its own limit of the state. */

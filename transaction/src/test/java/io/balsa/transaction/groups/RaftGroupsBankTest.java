@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.CoordinationStateMachine;
-import io.balsa.statemachine.node.TestPorts;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
@@ -40,7 +40,7 @@ class RaftGroupsBankTest {
     @TempDir
     Path data;
 
-    private final List<Integer> ports = TestPorts.free(3);
+    private final List<Integer> ports = LocalPorts.free(3);
     private final List<Server> open = new ArrayList<>();
     private final AtomicInteger transfers = new AtomicInteger();
 

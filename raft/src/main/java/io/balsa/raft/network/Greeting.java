@@ -1,7 +1,6 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.proto.Hello;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,7 +43,7 @@ final class Greeting implements HandshakeDialer.Outcome {
     private void connect(
             HostAndPort address, InetAddress host, ServiceConnectionLimits limits, Tls tls, EventLoop loop) {
         ProtocolVersions versions = ProtocolVersions.CURRENT;
-        Hello hello = Handshake.clientHello("", "", NodeIdentity.randomId(), Optional.empty(), versions);
+        Hello hello = Handshake.clientHello("", "", Optional.empty(), versions);
         HandshakeDialer handshake =
                 new HandshakeDialer(hello, versions, limits.maxFrameBytes(), limits.handshakeTimeoutMillis(), this);
         try {

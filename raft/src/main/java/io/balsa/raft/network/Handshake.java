@@ -24,16 +24,11 @@ final class Handshake {
 
     /** @param group the wanted group, at a port that serves several; empty elsewhere */
     static Hello clientHello(
-            String clusterId,
-            String group,
-            byte[] bootId,
-            Optional<Credentials> credentials,
-            ProtocolVersions versions) {
+            String clusterId, String group, Optional<Credentials> credentials, ProtocolVersions versions) {
         Hello.Builder hello = hello(versions)
                 .setKind(Hello.Kind.CLIENT)
                 .setClusterId(clusterId)
-                .setGroup(group)
-                .setBootId(ByteString.copyFrom(bootId));
+                .setGroup(group);
         credentials.ifPresent(proof -> hello.setUser(proof.user()).setSecret(proof.secret()));
         return hello.build();
     }

@@ -1,7 +1,6 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -160,7 +159,7 @@ public final class NettyRaftService implements RaftConnection {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         this.loop = threads.nextLoop();
-        Hello hello = Handshake.clientHello(cluster.wantedId(), group, NodeIdentity.randomId(), credentials, versions);
+        Hello hello = Handshake.clientHello(cluster.wantedId(), group, credentials, versions);
         this.connection = new ServerConnection(
                 address, cluster, hello, credentials, limits, versions, tls, threads, loop, !group.isEmpty());
     }

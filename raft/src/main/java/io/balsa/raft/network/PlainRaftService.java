@@ -1,7 +1,6 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
-import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
@@ -193,7 +192,7 @@ final class PlainRaftService implements RaftConnection {
         ProtocolVersions versions = ProtocolVersions.CURRENT;
         write(
                 socket,
-                Handshake.clientHello(cluster.wantedId(), "", NodeIdentity.randomId(), Optional.empty(), versions)
+                Handshake.clientHello(cluster.wantedId(), "", Optional.empty(), versions)
                         .toByteArray());
         DataInputStream input = new DataInputStream(socket.getInputStream());
         HelloReply reply = Frames.parse(HelloReply.parser(), read(input, Handshake.MAX_FRAME_BYTES));

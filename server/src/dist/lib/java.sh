@@ -51,13 +51,17 @@ read_release() {
 run_jar() {
     jar=$1
     shift
-    java_options "${1:-}"
-    case ${1:-}/${2:-} in
-        kv/watch) ;;
-        status/* | health/* | kv/* | counter/* | member/* | leader/*) use_huge_pages ;;
-    esac
     archive=
     use_class_archive "$jar" "${1:-}"
+    case ${1:-}/${2:-} in
+        kv/watch) java_options "$1" ;;
+        status/* | health/* | kv/* | counter/* | member/* | leader/*)
+            # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Commands that may last take less memory without G1.
+            java_options "$1" ${archive:+G1}
+            use_huge_pages
+            ;;
+        *) java_options "${1:-}" ;;
+    esac
     # Options are words: split on purpose.
     # shellcheck disable=SC2086
     case ${archive:+$1} in
@@ -76,7 +80,7 @@ has_option() {
         LC_ALL=C grep -qwF "$1" "${jvm%/bin/java}/lib/server/libjvm.so" 2>/dev/null
 }
 
-# Sets options to those of Java for a command.
+# Sets options to those of Java for a command. A second argument names the collector of a client.
 java_options() {
     options=
     case $1 in
@@ -99,7 +103,7 @@ java_options() {
             # Java does not start with two collectors.
             case " ${BALSA_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
                 *' -XX:+Use'*GC*) ;;
-                *) options="$options -XX:+UseSerialGC" ;;
+                *) options="$options -XX:+Use${2:-Serial}GC" ;;
             esac
             ;;
     esac
@@ -163,7 +167,7 @@ make_class_archives() (
         rm -rf "$work"
         mkdir "$work" || return 0
     fi
-    java_options status
+    java_options status G1
     # shellcheck disable=SC2086
     if nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$1" io.balsa.server.TrainingRun "$work" $options &&
         make_class_archive "$1" "$work/client" "$client_archive" &&
@@ -176,7 +180,7 @@ make_class_archives() (
 
 # Makes one archive from a list of classes.
 make_class_archive() {
-    # Only G1 can put objects into an archive. Other collectors can read it.
+    # Only G1 can put objects into an archive. Other collectors can read its classes.
     nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC -Xshare:dump "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
         touch -r "$1" "$2.jsa" &&
         is_archive_of "$2.jsa" "$1" &&

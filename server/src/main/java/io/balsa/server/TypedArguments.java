@@ -1,10 +1,10 @@
 package io.balsa.server;
 
 import io.balsa.statemachine.session.UnicodeText;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
  * the same character, so different names become equal. Linux keeps the bytes in {@code /proc/self/cmdline}.
  */
 final class TypedArguments {
-    private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
+    private static final String COMMAND_LINE = "/proc/self/cmdline";
 
     private TypedArguments() {}
 
@@ -28,8 +28,9 @@ final class TypedArguments {
      */
     static String[] ofThisProcess(String[] decoded) {
         byte[] commandLine;
-        try {
-            commandLine = Files.readAllBytes(COMMAND_LINE);
+        // Files would load some forty classes more.
+        try (InputStream file = new FileInputStream(COMMAND_LINE)) {
+            commandLine = file.readAllBytes();
         } catch (IOException notLinux) {
             return decoded;
         }

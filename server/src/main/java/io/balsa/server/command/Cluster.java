@@ -21,9 +21,10 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -68,10 +69,11 @@ public final class Cluster {
 
     /** The addresses for clients, as the user gave them. */
     public List<HostAndPort> endpoints() {
-        return CommandFailure.unlessWrong("--cluster: ", () -> Arrays.stream(addresses.split(",", -1))
-                .map(address -> HostAndPort.parse(address.strip()))
-                .distinct()
-                .toList());
+        Set<HostAndPort> distinct = new LinkedHashSet<>();
+        for (String address : addresses.split(",", -1)) {
+            distinct.add(CommandFailure.unlessWrong("--cluster: ", () -> HostAndPort.parse(address.strip())));
+        }
+        return List.copyOf(distinct);
     }
 
     /**
@@ -91,6 +93,11 @@ public final class Cluster {
         Tls connections = Tls.open(tls.options());
         Optional<Credentials> credentials = user.credentials();
         return address -> new NettyRaftService(address, "", limits, connections, credentials, threads);
+    }
+
+    /** Whether connections have neither TLS nor a user. */
+    boolean isPlain() {
+        return tls.options().isEmpty() && user.credentials().isEmpty();
     }
 
     public Duration timeout() {

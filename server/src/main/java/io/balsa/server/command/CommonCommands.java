@@ -59,7 +59,7 @@ public final class CommonCommands {
         }
         return Optional.ofNullable(
                 switch (words.get(1)) {
-                    case "get" -> () -> KvCommand.get(key, null, null, cluster, output);
+                    case "get" -> () -> KvCommand.getQuickly(key, cluster, output);
                     case "put" -> () -> KvCommand.put(key, value, new KvCommand.Life(), cluster, output);
                     case "delete" -> () -> KvCommand.delete(key, false, false, cluster, output);
                     default -> null;

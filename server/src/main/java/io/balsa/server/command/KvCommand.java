@@ -1,9 +1,11 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
+import io.balsa.server.direct.DirectGet;
 import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
@@ -15,6 +17,7 @@ import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +76,21 @@ public final class KvCommand {
             // The nodes choose the consistency.
             found = cluster.read(output, client -> client.keyValues().get(key));
         }
+        printFound(output, key, found);
+    }
+
+    /** Like {@link #get} without options, and tries {@link DirectGet} first. */
+    static void getQuickly(String key, Cluster cluster, Output output) {
+        List<HostAndPort> addresses = cluster.endpoints();
+        Optional<DirectGet.Found> found = cluster.isPlain() ? DirectGet.read(addresses, key) : Optional.empty();
+        if (found.isPresent()) {
+            printFound(output, key, found.get().value());
+        } else {
+            get(key, null, null, cluster, output);
+        }
+    }
+
+    private static void printFound(Output output, String key, Optional<KeyValue> found) {
         if (found.isEmpty()) {
             throw absent(output, key);
         }
@@ -251,13 +269,14 @@ public final class KvCommand {
 
     /** Prints values as a shell hands them on, and says if one of them is not text. */
     static void printValues(Output output, Map<String, ?> json, List<byte[]> values) {
-        output.printExactly(
-                json,
-                values.stream()
-                        .map(value -> new String(value, StandardCharsets.UTF_8))
-                        .toList());
-        if (!output.isJson()
-                && values.stream().anyMatch(value -> KeyJson.textOf(value).isEmpty())) {
+        List<String> lines = new ArrayList<>();
+        boolean isText = true;
+        for (byte[] value : values) {
+            lines.add(new String(value, StandardCharsets.UTF_8));
+            isText &= KeyJson.textOf(value).isPresent();
+        }
+        output.printExactly(json, lines);
+        if (!output.isJson() && !isText) {
             output.note("the value is not UTF-8, so the text lacks parts of it; --output json has all of it as base64");
         }
     }

@@ -150,7 +150,11 @@ public record CommandDoor(List<String> options) implements Door {
     private Map<String, Object> run(List<String> command, List<String> names) {
         List<String> arguments = new ArrayList<>(command);
         arguments.addAll(options);
-        arguments.addAll(List.of("--output", "json", "--"));
+        arguments.addAll(List.of("--output", "json"));
+        // As users type it. Lines without it may be read without picocli.
+        if (names.stream().anyMatch(name -> name.startsWith("-"))) {
+            arguments.add("--");
+        }
         arguments.addAll(names);
         Cli.Result result = Cli.run(arguments);
         if (result.exitCode() == ExitCode.USAGE.code()) {

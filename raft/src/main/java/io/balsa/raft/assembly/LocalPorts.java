@@ -1,6 +1,7 @@
 package io.balsa.raft.assembly;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,7 +17,8 @@ import java.util.List;
  * port of a stopped node, which could then not start again.
  *
  * <p>Two processes must not find the same port before one of them listens there. So each takes its ports from blocks that it has claimed. The
- * claim is a UDP socket at the first port of a block. It is never read, and it ends with the process.
+ * claim is a UDP socket at the first port of a block. It is never read. A process keeps the claims of its latest 300
+ * ports or more, and all claims end with it.
  */
 public final class LocalPorts {
     private static final int FIRST = 12_000;
@@ -73,11 +75,18 @@ public final class LocalPorts {
         next = (next + ports) % (BLOCKS * BLOCK);
     }
 
+    /** For TCP and for UDP, unless the system forbids UDP. */
     private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         } catch (IOException inUse) {
             return false;
+        }
+        try {
+            new DatagramSocket(port, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (IOException failure) {
+            return !(failure instanceof BindException);
         }
     }
 }

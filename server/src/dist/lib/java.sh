@@ -56,7 +56,7 @@ run_jar() {
     case ${1:-}/${2:-} in
         kv/watch) java_options "$1" ;;
         status/* | health/* | kv/* | counter/* | member/* | leader/*)
-            # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Commands that may last take less memory without G1.
+            # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Locks, registrations and watches may last, and take less memory without it.
             java_options "$1" ${archive:+G1}
             use_huge_pages
             ;;

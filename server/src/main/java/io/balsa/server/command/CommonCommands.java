@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.server.direct.DirectGet;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,10 @@ public final class CommonCommands {
 
     /** What a command line does; empty if picocli must read it. */
     public static Optional<Runnable> find(PrintWriter out, PrintWriter err, String... arguments) {
+        return find(out, err, DirectGet.PATIENCE_MILLIS, arguments);
+    }
+
+    static Optional<Runnable> find(PrintWriter out, PrintWriter err, int patienceMillis, String[] arguments) {
         List<String> words = new ArrayList<>();
         Map<String, String> options = new HashMap<>();
         for (int i = 0; i < arguments.length; i++) {
@@ -59,7 +64,7 @@ public final class CommonCommands {
         }
         return Optional.ofNullable(
                 switch (words.get(1)) {
-                    case "get" -> () -> KvCommand.getQuickly(key, cluster, output);
+                    case "get" -> () -> KvCommand.getQuickly(key, patienceMillis, cluster, output);
                     case "put" -> () -> KvCommand.put(key, value, new KvCommand.Life(), cluster, output);
                     case "delete" -> () -> KvCommand.delete(key, false, false, cluster, output);
                     default -> null;

@@ -80,9 +80,10 @@ public final class KvCommand {
     }
 
     /** Like {@link #get} without options, and tries {@link DirectGet} first. */
-    static void getQuickly(String key, Cluster cluster, Output output) {
+    static void getQuickly(String key, int patienceMillis, Cluster cluster, Output output) {
         List<HostAndPort> addresses = cluster.endpoints();
-        Optional<DirectGet.Found> found = cluster.isPlain() ? DirectGet.read(addresses, key) : Optional.empty();
+        Optional<DirectGet.Found> found =
+                cluster.isPlain() ? DirectGet.read(addresses, key, patienceMillis) : Optional.empty();
         if (found.isPresent()) {
             printFound(output, key, found.get().value());
         } else {

@@ -9,6 +9,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds the node that answers a read. Only {@link #close} may be called by another thread. */
 final class DirectCluster implements AutoCloseable {
@@ -26,24 +27,23 @@ final class DirectCluster implements AutoCloseable {
     }
 
     /**
-     * Greets all addresses. The first node that answers gets the requests.
+     * Greets all addresses. Any node that answers gets the requests, so that reads which need no leader do not all go to one.
      *
      * @throws IOException if none answers, if one refuses, or if they belong to two clusters. Only the usual client chooses between those
      */
     void greet(List<HostAndPort> addresses) throws IOException {
+        List<DirectConnection> answering = new ArrayList<>();
         for (HostAndPort address : addresses) {
             try {
-                DirectConnection connection = connect(address);
-                if (asked == null) {
-                    asked = connection;
-                }
+                answering.add(connect(address));
             } catch (ConnectException | NoRouteToHostException | UnknownHostException | SocketTimeoutException down) {
                 // The others are enough.
             }
         }
-        if (asked == null) {
+        if (answering.isEmpty()) {
             throw new IOException("no node has answered");
         }
+        asked = answering.get(ThreadLocalRandom.current().nextInt(answering.size()));
     }
 
     /** Like {@link DirectConnection#ask}, and follows one hint to the leader. */

@@ -22,7 +22,7 @@ import java.util.Optional;
 /** Reads one key, at the level that the nodes choose, like {@link io.balsa.cap.DefaultLevelService}. */
 public final class DirectGet {
     /** As long as the usual client waits to learn the clusters of its addresses. */
-    private static final int PATIENCE_MILLIS = 300;
+    public static final int PATIENCE_MILLIS = 300;
 
     /** The whole read may take this many times as long as one answer. */
     private static final int STEPS = 3;
@@ -41,12 +41,12 @@ public final class DirectGet {
         this.longestMillis = longestMillis;
     }
 
-    /** Returns within a second. Empty if the usual client must read the key. */
-    public static Optional<Found> read(List<HostAndPort> addresses, String key) {
-        return read(addresses, key, PATIENCE_MILLIS);
-    }
-
-    static Optional<Found> read(List<HostAndPort> addresses, String key, int patienceMillis) {
+    /**
+     * Empty if the usual client must read the key.
+     *
+     * @param patienceMillis how long a node may take for each answer. The call returns after three times as long at the latest
+     */
+    public static Optional<Found> read(List<HostAndPort> addresses, String key, int patienceMillis) {
         if (key.getBytes(StandardCharsets.UTF_8).length > StateLimit.NAME_BYTES.value()) {
             return Optional.empty();
         }
@@ -91,6 +91,7 @@ public final class DirectGet {
         if (response.message(ClientResponseFrame.INVALID_FIELD_NUMBER)
                         .number(ClientResponseFrame.Invalid.DENIED_FIELD_NUMBER)
                 != 0) {
+            // A second request would only add an entry to the audit log.
             throw new IOException("a cluster with users");
         }
         // The node has no section cap.

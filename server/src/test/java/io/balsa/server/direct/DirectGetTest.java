@@ -1,11 +1,12 @@
 package io.balsa.server.direct;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.LocalPorts;
-import io.balsa.server.Balsa;
+import io.balsa.server.command.CommonCommands;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.ThreeNodes;
@@ -134,49 +135,32 @@ class DirectGetTest {
     void givesUpAtAServerThatIsSilentOrSpeaksAnotherProtocol() throws IOException {
         try (ServedNode node = ServedNode.alone(directory);
                 ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(DirectGet.read(List.of(new HostAndPort("127.0.0.1", silent.getLocalPort())), "key"))
+            assertThat(DirectGet.read(
+                            List.of(new HostAndPort("127.0.0.1", silent.getLocalPort())),
+                            "key",
+                            DirectGet.PATIENCE_MILLIS))
                     .isEmpty();
-            assertThat(DirectGet.read(List.of(node.http()), "key")).isEmpty();
+            assertThat(DirectGet.read(List.of(node.http()), "key", DirectGet.PATIENCE_MILLIS))
+                    .isEmpty();
         }
     }
 
     @Test
-    void loadsNoLargeLibrary() throws IOException, ReflectiveOperationException {
-        try (ServedNode node = ServedNode.alone(directory);
-                NewProcess process = new NewProcess()) {
-            Object address = process.copy(HostAndPort.class)
-                    .getMethod("parse", String.class)
-                    .invoke(null, node.node().clientAddress());
-            Method read = process.copy(DirectGet.class).getDeclaredMethod("read", List.class, String.class, int.class);
-            read.setAccessible(true);
-            assertThat((Optional<?>) read.invoke(null, List.of(address), "key", PATIENCE_MILLIS))
-                    .isPresent();
-            assertThat(process.loaded).noneMatch(name -> name.matches(LARGE_LIBRARIES));
-        }
-    }
-
-    /** On a busy machine, the usual client may follow. */
-    @Test
-    void theCommandTriesItBeforeItLoadsALargeLibrary() throws IOException, ReflectiveOperationException {
+    void theCommandLoadsNoLargeLibrary() throws IOException, ReflectiveOperationException {
         try (ServedNode node = ServedNode.alone(directory);
                 NewProcess process = new NewProcess()) {
             node.run("kv", "put", "key", "value").succeeded();
-            StringWriter text = new StringWriter();
-            PrintWriter out = new PrintWriter(text);
-            process.copy(Balsa.class)
-                    .getMethod("run", PrintWriter.class, PrintWriter.class, String[].class)
-                    .invoke(null, out, out, new String[] {
-                        "kv", "get", "key", "--cluster", node.node().clientAddress()
-                    });
-            assertThat(text.toString().lines()).containsExactly("value");
-            List<String> loaded = List.copyOf(process.loaded);
-            assertThat(loaded).contains(DirectCluster.class.getName());
-            assertThat(loaded.subList(0, loaded.indexOf(DirectCluster.class.getName())))
+            String cluster = " --cluster " + node.node().clientAddress();
+            assertThat(process.run("kv get key" + cluster).lines()).containsExactly("value");
+            assertThat(process.run("kv get key --output json" + cluster)).contains("\"value\":\"value\"");
+            assertThatThrownBy(() -> process.run("kv get absent" + cluster)).hasMessage("'absent' has no value");
+            assertThat(process.loaded)
+                    .contains(DirectCluster.class.getName())
                     .noneMatch(name -> name.matches(LARGE_LIBRARIES));
         }
     }
 
-    /** Loads the classes anew, and lists them in that order. */
+    /** Loads the classes anew, and lists them. */
     private static final class NewProcess extends URLClassLoader {
         final List<String> loaded = new CopyOnWriteArrayList<>();
 
@@ -187,8 +171,15 @@ class DirectGetTest {
             }
         }
 
-        Class<?> copy(Class<?> type) throws ClassNotFoundException {
-            return loadClass(type.getName());
+        String run(String line) throws ReflectiveOperationException {
+            Method find = loadClass(CommonCommands.class.getName())
+                    .getDeclaredMethod("find", PrintWriter.class, PrintWriter.class, int.class, String[].class);
+            find.setAccessible(true);
+            StringWriter text = new StringWriter();
+            PrintWriter out = new PrintWriter(text);
+            Optional<?> command = (Optional<?>) find.invoke(null, out, out, PATIENCE_MILLIS, line.split(" "));
+            ((Runnable) command.orElseThrow()).run();
+            return text.toString();
         }
 
         @Override

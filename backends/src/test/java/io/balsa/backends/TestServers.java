@@ -3,14 +3,12 @@ package io.balsa.backends;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -38,11 +36,6 @@ public final class TestServers {
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
                 .findFirst();
-    }
-
-    /** Free ports on loopback, all different. Another process may take one before a server binds it. */
-    public static List<Integer> freePorts(int count) {
-        return LocalPorts.free(count);
     }
 
     /** A port on loopback that refuses connections, and that no other process gets until this is closed. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.TestServers;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -47,7 +48,7 @@ public final class ConsulServer implements AutoCloseable {
         program = TestServers.require("consul");
         this.settings = List.of(settings);
         this.directory = directory;
-        List<Integer> ports = TestServers.freePorts(3);
+        List<Integer> ports = LocalPorts.free(3);
         httpPort = ports.get(0);
         otherPorts = ports.subList(1, 3);
         start();

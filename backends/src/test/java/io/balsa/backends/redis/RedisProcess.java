@@ -1,6 +1,7 @@
 package io.balsa.backends.redis;
 
 import io.balsa.backends.TestServers;
+import io.balsa.raft.assembly.LocalPorts;
 import io.lettuce.core.RedisURI;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class RedisProcess implements AutoCloseable {
     private final Path program = TestServers.require("redis-server");
     private final Path directory;
     private final List<String> options;
-    private final int port = TestServers.freePorts(1).get(0);
+    private final int port = LocalPorts.free();
     private Process shell;
 
     /**

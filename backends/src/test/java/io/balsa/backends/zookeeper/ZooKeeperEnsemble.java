@@ -2,7 +2,7 @@ package io.balsa.backends.zookeeper;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.TestServers;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ public final class ZooKeeperEnsemble implements AutoCloseable {
     }
 
     private void configure(Path directory) throws IOException, QuorumPeerConfig.ConfigException {
-        List<Integer> ports = TestServers.freePorts(SERVERS * 3);
+        List<Integer> ports = LocalPorts.free(SERVERS * 3);
         for (int i = 0; i < SERVERS; i++) {
             Path data = Files.createDirectories(directory.resolve("server" + (i + 1)));
             Files.writeString(data.resolve("myid"), Integer.toString(i + 1));

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.TestServers;
 import io.balsa.backends.consul.ConsulServer;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ final class ConsulAgent implements AutoCloseable {
     private final ConsulServer server;
     private final Path directory;
     private final String node;
-    private final List<Integer> ports = TestServers.freePorts(2);
+    private final List<Integer> ports = LocalPorts.free(2);
     private Process process;
 
     /** Starts it; returns when the cluster knows it. */

@@ -3,12 +3,12 @@ package io.balsa.discovery.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.TestServers;
 import io.balsa.backends.redis.RedisProcess;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.ServiceUpdate.Changed;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.lettuce.core.RedisClient;
@@ -97,7 +97,7 @@ class RedisReplicationTest {
     @Test
     void worksInACluster() {
         // Its own choice of the second port is 10,000 above the first one, where another process may be.
-        String busPort = Integer.toString(TestServers.freePorts(1).get(0));
+        String busPort = Integer.toString(LocalPorts.free());
         try (RedisProcess server = new RedisProcess(
                         directory.resolve("cluster"), "--cluster-enabled", "yes", "--cluster-port", busPort)
                 .start()) {

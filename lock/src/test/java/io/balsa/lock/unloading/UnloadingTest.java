@@ -2,9 +2,9 @@ package io.balsa.lock.unloading;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.TestServers;
 import io.balsa.backends.redis.RedisProcess;
 import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
+import io.balsa.raft.assembly.LocalPorts;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -78,7 +78,7 @@ class UnloadingTest {
 
     @Test
     void anApplicationWithANodeOfItsOwn() throws Exception {
-        String address = "127.0.0.1:" + TestServers.freePorts(1).get(0);
+        String address = "127.0.0.1:" + LocalPorts.free();
         awaitFree(deploy(NodeApplication.class, directory.toString(), address));
     }
 

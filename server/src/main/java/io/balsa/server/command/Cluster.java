@@ -69,6 +69,7 @@ public final class Cluster {
 
     /** The addresses for clients, as the user gave them. */
     public List<HostAndPort> endpoints() {
+        // A stream would add its classes to the start of `kv get`.
         Set<HostAndPort> distinct = new LinkedHashSet<>();
         for (String address : addresses.split(",", -1)) {
             distinct.add(CommandFailure.unlessWrong("--cluster: ", () -> HostAndPort.parse(address.strip())));

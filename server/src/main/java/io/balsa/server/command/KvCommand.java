@@ -270,6 +270,7 @@ public final class KvCommand {
 
     /** Prints values as a shell hands them on, and says if one of them is not text. */
     static void printValues(Output output, Map<String, ?> json, List<byte[]> values) {
+        // A stream would add its classes to the start of `kv get`.
         List<String> lines = new ArrayList<>();
         boolean isText = true;
         for (byte[] value : values) {

@@ -1,0 +1,49 @@
+package io.balsa.server.direct;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.server.node.ServedNode;
+import io.balsa.server.support.Cli;
+import io.balsa.server.support.JarProcess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A plain command line may still get TLS or a user from its environment. The small client knows neither. */
+class DirectGetIT {
+    @TempDir
+    private Path directory;
+
+    private Cli.Result get(ServedNode node, Map<String, String> environment) {
+        try (JarProcess process = JarProcess.start(
+                directory,
+                environment,
+                List.of("kv", "get", "key", "--cluster", node.node().clientAddress()))) {
+            return process.awaitEnd();
+        }
+    }
+
+    @Test
+    void doesNotIgnoreTheVariablesForTlsAndUsers() {
+        Path certificates = directory.resolve("certificates");
+        Cli.run("certificates", "create", "--directory=" + certificates, "n1").succeeded();
+        try (ServedNode node = ServedNode.alone(directory)) {
+            node.run("kv", "put", "key", "value").succeeded();
+            assertThat(get(node, Map.of()).out().lines()).containsExactly("value");
+
+            Cli.Result withTls = get(
+                    node,
+                    Map.of(
+                            "BALSA_TLS_AUTHORITY",
+                            certificates.resolve("authority.pem").toString()));
+            assertThat(withTls.exitCode()).isNotZero();
+            assertThat(withTls.out()).isEmpty();
+
+            Cli.Result withoutName = get(node, Map.of("BALSA_PASSWORD", "secret"));
+            assertThat(withoutName.err()).contains("BALSA_PASSWORD needs the name of the user");
+            assertThat(withoutName.out()).isEmpty();
+        }
+    }
+}

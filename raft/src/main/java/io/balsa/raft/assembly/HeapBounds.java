@@ -3,6 +3,7 @@ package io.balsa.raft.assembly;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.MemoryBudget;
 import java.time.Duration;
 
 /**
@@ -27,6 +28,15 @@ public record HeapBounds(long heapBytes) {
     /** The limits for the heap of this JVM. */
     public static HeapBounds ofThisProcess() {
         return new HeapBounds(Runtime.getRuntime().maxMemory());
+    }
+
+    /**
+     * The memory budget of a node.
+     *
+     * @param stateBytes the limit of its replicated state
+     */
+    public MemoryBudget budget(long stateBytes) {
+        return new MemoryBudget(heapBytes, heapBytes, stateBytes);
     }
 
     /** The options of a node that transfers its leadership when it is closed. */

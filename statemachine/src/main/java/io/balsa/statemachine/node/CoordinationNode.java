@@ -2,6 +2,7 @@ package io.balsa.statemachine.node;
 
 import io.balsa.raft.CutTransport;
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.core.Configuration;
@@ -17,6 +18,7 @@ import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
@@ -57,6 +59,7 @@ public final class CoordinationNode implements AutoCloseable {
     private final FailureCounts refusals;
     private final Optional<TlsContext> tls;
     private final BooleanSupplier hasServices;
+    private final MemoryBudget memory;
     private final Runnable closeAll;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -70,6 +73,7 @@ public final class CoordinationNode implements AutoCloseable {
             FailureCounts refusals,
             Optional<TlsContext> tls,
             BooleanSupplier hasServices,
+            MemoryBudget memory,
             Runnable closeAll) {
         this.clientAddress = clientAddress;
         this.node = node;
@@ -80,6 +84,7 @@ public final class CoordinationNode implements AutoCloseable {
         this.refusals = refusals;
         this.tls = tls;
         this.hasServices = hasServices;
+        this.memory = memory;
         this.closeAll = closeAll;
     }
 
@@ -114,6 +119,11 @@ public final class CoordinationNode implements AutoCloseable {
     /** The present status of the node. */
     public NodeStatus status() {
         return completion.apply(node.status());
+    }
+
+    /** The memory budget of this node, with what is used of each share. */
+    public MemoryBudget memory() {
+        return memory;
     }
 
     /** For {@link NodeMetrics}. */
@@ -283,8 +293,9 @@ public final class CoordinationNode implements AutoCloseable {
         String clientHost = "";
         int clientPort;
         boolean restoringLostMembers;
-        long maxStateBytes = HeapShares.ofThisProcess().stateBytes();
-        final RaftOptions.Builder options = HeapShares.ofThisProcess().raftOptions();
+        long maxStateBytes =
+                MemoryBudget.defaultStateBytes(HeapBounds.ofThisProcess().heapBytes());
+        final RaftOptions.Builder options = HeapBounds.ofThisProcess().raftOptions();
 
         private Builder(String nodeId) {
             settings = new NodeSettings(nodeId, "balsa");
@@ -549,7 +560,8 @@ public final class CoordinationNode implements AutoCloseable {
          * @param bytes from 1 MiB to half of the largest heap
          */
         public Builder maxStateBytes(long bytes) {
-            this.maxStateBytes = HeapShares.ofThisProcess().checked(bytes);
+            this.maxStateBytes =
+                    MemoryBudget.checkStateBytes(HeapBounds.ofThisProcess().heapBytes(), bytes);
             return this;
         }
 

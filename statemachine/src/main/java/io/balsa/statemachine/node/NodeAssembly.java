@@ -3,6 +3,7 @@ package io.balsa.statemachine.node;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
@@ -16,6 +17,7 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.CoordinationStateMachine;
@@ -35,12 +37,14 @@ final class NodeAssembly {
     private final CoordinationNode.Builder description;
     private final NodeSettings settings;
     private final NodeId id;
+    private final MemoryBudget memory;
     private final Map<NodeId, HostAndPort> members;
 
     private NodeAssembly(CoordinationNode.Builder description) {
         this.description = description;
         this.settings = description.settings;
         this.id = settings.id;
+        this.memory = HeapBounds.ofThisProcess().budget(description.maxStateBytes);
         this.members = settings.checkedMembers();
     }
 
@@ -59,6 +63,12 @@ final class NodeAssembly {
     private CoordinationNode start(NodeParts parts, RaftOptions options, TransportLimits limits, Tls tls) {
         LateService service = new LateService();
         CoordinationStateMachine stateMachine = CoordinationStateMachine.withinHeap(description.maxStateBytes);
+        memory.share(MemoryBudget.Use.STATE)
+                .measure(() -> Math.min(stateMachine.heapUse().all(), description.maxStateBytes));
+        memory.share(MemoryBudget.Use.RESERVE)
+                .measure(() -> Math.max(0, stateMachine.heapUse().all() - description.maxStateBytes));
+        memory.share(MemoryBudget.Use.HISTORY)
+                .measure(() -> stateMachine.heapUse().history());
         description.story.ifPresent(stateMachine::tell);
         StateSizeLimit room = new StateSizeLimit(id, description.maxStateBytes, stateMachine::heapUse);
         MemberFormats formats = new MemberFormats();
@@ -84,7 +94,7 @@ final class NodeAssembly {
                         parts.identity(description.clientPort == 0 ? "" : address(clientHost, description.clientPort)),
                         new HostAndPort(settings.listenAddress(self).host(), description.clientPort),
                         gate,
-                        HeapShares.ofThisProcess().serviceLimits(),
+                        HeapBounds.ofThisProcess().serviceLimits(),
                         tls));
         String clientAddress = address(clientHost, server.port());
         NettyTransport transport = parts.connect(clientAddress, members, limits, tls);
@@ -120,6 +130,7 @@ final class NodeAssembly {
                 commands.refusals(),
                 tls.context(),
                 () -> stateMachine.heapUse().services() > 0,
+                memory,
                 parts::close);
     }
 
@@ -135,7 +146,7 @@ final class NodeAssembly {
     private void serveMembers(NettyTransport transport, NodeIdentity self, RaftService service) {
         GroupClients members = new GroupClients(
                 self,
-                HeapShares.ofThisProcess().serviceLimits(),
+                HeapBounds.ofThisProcess().serviceLimits(),
                 "this is the port for the other servers; clients connect to " + self.clientAddress());
         members.begin(NodeSessions.GROUP, service);
         transport.serve(members);

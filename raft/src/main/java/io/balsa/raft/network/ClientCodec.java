@@ -370,6 +370,8 @@ public final class ClientCodec {
                 .ifPresent(life -> builder.setCertificate(ClientResponseFrame.Certificate.newBuilder()
                         .setRemainingSeconds(life.remaining().toSeconds())
                         .setEndsSoon(life.endsSoon())));
+        status.memory().ifPresent(use -> builder.setMemory(ResourceCodec.toProto(use)));
+        status.connections().ifPresent(counts -> builder.setConnections(ResourceCodec.toProto(counts)));
         status.voters().forEach(voter -> builder.addVoters(voter.value()));
         for (MemberProgress progress : status.progress()) {
             builder.addProgress(ClientResponseFrame.Progress.newBuilder()
@@ -419,7 +421,11 @@ public final class ClientCodec {
                 status.hasStateSize() ? Optional.of(fromProto(status.getStateSize())) : Optional.empty(),
                 Optional.of(status.getVersion()).filter(version -> !version.isEmpty()),
                 clientAddresses,
-                status.hasCertificate() ? Optional.of(fromProto(status.getCertificate())) : Optional.empty());
+                status.hasCertificate() ? Optional.of(fromProto(status.getCertificate())) : Optional.empty(),
+                status.hasMemory() ? Optional.of(ResourceCodec.fromProto(status.getMemory())) : Optional.empty(),
+                status.hasConnections()
+                        ? Optional.of(ResourceCodec.fromProto(status.getConnections()))
+                        : Optional.empty());
     }
 
     private static Optional<Exclusion> exclusion(ClientResponseFrame.Status status) throws MalformedFrameException {

@@ -24,6 +24,8 @@ import java.util.Optional;
  * @param version the version of Balsa that it runs; empty if it does not say
  * @param clientAddresses {@code host:port} where the members accept clients, as far as the server knows; empty if it does not say
  * @param certificate the life of its certificate; empty without one, or if it does not say
+ * @param memory how much of its memory budget is used; empty if it does not say
+ * @param connections the connections on its client port; empty if it does not say
  */
 public record NodeStatus(
         String clusterId,
@@ -42,7 +44,9 @@ public record NodeStatus(
         Optional<StateSize> stateSize,
         Optional<String> version,
         Map<NodeId, String> clientAddresses,
-        Optional<CertificateLife> certificate) {
+        Optional<CertificateLife> certificate,
+        Optional<MemoryUse> memory,
+        Optional<ConnectionCounts> connections) {
     public NodeStatus {
         Objects.requireNonNull(clusterId, "clusterId");
         Objects.requireNonNull(id, "id");
@@ -55,6 +59,49 @@ public record NodeStatus(
         Objects.requireNonNull(version, "version");
         clientAddresses = Map.copyOf(clientAddresses);
         Objects.requireNonNull(certificate, "certificate");
+        Objects.requireNonNull(memory, "memory");
+        Objects.requireNonNull(connections, "connections");
+    }
+
+    /** The status of a server that says nothing about its memory and its connections. */
+    public NodeStatus(
+            String clusterId,
+            NodeId id,
+            Role role,
+            long term,
+            Optional<LeaderHint> leader,
+            Configuration configuration,
+            long commitIndex,
+            long lastApplied,
+            long snapshotIndex,
+            long firstIndex,
+            long lastIndex,
+            List<MemberProgress> progress,
+            Optional<Exclusion> exclusion,
+            Optional<StateSize> stateSize,
+            Optional<String> version,
+            Map<NodeId, String> clientAddresses,
+            Optional<CertificateLife> certificate) {
+        this(
+                clusterId,
+                id,
+                role,
+                term,
+                leader,
+                configuration,
+                commitIndex,
+                lastApplied,
+                snapshotIndex,
+                firstIndex,
+                lastIndex,
+                progress,
+                exclusion,
+                stateSize,
+                version,
+                clientAddresses,
+                certificate,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The status of a server that says nothing about the addresses for clients and its certificate. */
@@ -162,29 +209,41 @@ public record NodeStatus(
 
     /** The same status with the size of the state. */
     public NodeStatus withStateSize(StateSize size) {
-        return with(Optional.of(size), version, clientAddresses, certificate);
+        return with(Optional.of(size), version, clientAddresses, certificate, memory, connections);
     }
 
     /** The same status with the version of Balsa; without one if it is empty. */
     public NodeStatus withVersion(Optional<String> balsaVersion) {
-        return with(stateSize, balsaVersion, clientAddresses, certificate);
+        return with(stateSize, balsaVersion, clientAddresses, certificate, memory, connections);
     }
 
     /** The same status with the addresses for clients. */
     public NodeStatus withClientAddresses(Map<NodeId, String> addresses) {
-        return with(stateSize, version, addresses, certificate);
+        return with(stateSize, version, addresses, certificate, memory, connections);
     }
 
     /** The same status with the life of the certificate; without one if it is empty. */
     public NodeStatus withCertificate(Optional<CertificateLife> life) {
-        return with(stateSize, version, clientAddresses, life);
+        return with(stateSize, version, clientAddresses, life, memory, connections);
+    }
+
+    /** The same status with the use of the memory budget. */
+    public NodeStatus withMemory(MemoryUse use) {
+        return with(stateSize, version, clientAddresses, certificate, Optional.of(use), connections);
+    }
+
+    /** The same status with the connections on the client port. */
+    public NodeStatus withConnections(ConnectionCounts counts) {
+        return with(stateSize, version, clientAddresses, certificate, memory, Optional.of(counts));
     }
 
     private NodeStatus with(
             Optional<StateSize> size,
             Optional<String> balsaVersion,
             Map<NodeId, String> addresses,
-            Optional<CertificateLife> life) {
+            Optional<CertificateLife> life,
+            Optional<MemoryUse> use,
+            Optional<ConnectionCounts> counts) {
         return new NodeStatus(
                 clusterId,
                 id,
@@ -202,7 +261,9 @@ public record NodeStatus(
                 size,
                 balsaVersion,
                 addresses,
-                life);
+                life,
+                use,
+                counts);
     }
 
     /** All voters, ordered by id. */

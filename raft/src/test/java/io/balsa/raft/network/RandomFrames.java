@@ -13,8 +13,10 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.RequestTrace;
@@ -175,7 +177,18 @@ final class RandomFrames {
                         random.nextBoolean()
                                 ? Optional.empty()
                                 : Optional.of(new CertificateLife(
-                                        Duration.ofSeconds(random.nextInt(1 << 30)), random.nextBoolean())))),
+                                        Duration.ofSeconds(random.nextInt(1 << 30)), random.nextBoolean())),
+                        random.nextBoolean()
+                                ? Optional.empty()
+                                : Optional.of(new MemoryUse(
+                                        notNegative(),
+                                        List.of(new MemoryUse.Share(
+                                                "of a newer version", notNegative(), notNegative())),
+                                        List.of(new MemoryUse.Part("keys", notNegative())))),
+                        random.nextBoolean()
+                                ? Optional.empty()
+                                : Optional.of(new ConnectionCounts(
+                                        random.nextInt(1 << 30), random.nextInt(1 << 30), notNegative())))),
                 new ClientResponse.SnapshotPart(notNegative(), notNegative(), bytes()),
                 new ClientResponse.Done(),
                 new ClientResponse.Refused(random.nextBoolean(), "reason " + random.nextInt()),

@@ -76,8 +76,16 @@ public interface StateMachine {
         /** The index of the last entry that the snapshot covers. */
         long index();
 
-        /** Writes the state. Equal states must give equal bytes on every server. */
+        /** Writes the state. Called at most once. Equal states must give equal bytes on every server. */
         void writeTo(OutputStream output) throws IOException;
+
+        /**
+         * Estimates the heap in bytes that is in use only because of this snapshot, such as values that were overwritten after the cut. It
+         * grows while entries are applied, and shrinks while {@link #writeTo} makes progress. Callable from any thread, and quick.
+         */
+        default long retainedBytes() {
+            return 0;
+        }
 
         @Override
         void close();

@@ -15,6 +15,12 @@ final class Election {
     /** The founders of a group campaign one after another, at intervals of the election timeout divided by this number. */
     private static final int FOUNDERS_TURNS = 20;
 
+    /**
+     * A learner campaigns only after this many election timeouts without a leader. By then even a voter of the lowest
+     * priority has campaigned, so an ordinary failover elects a voter.
+     */
+    private static final int LEARNER_DELAY_TIMEOUTS = 4;
+
     private final ServerState server;
     private final SplittableRandom random;
     private final Map<NodeId, Boolean> votes = new HashMap<>();
@@ -82,6 +88,29 @@ final class Election {
 
     long millisUntilTimeout() {
         return timeoutStartedMillis + timeoutMillis - server.listeningMillis;
+    }
+
+    /**
+     * Whether this server may campaign. A server that does not vote may have entries that no running voter has. It then
+     * rejects each candidate that still counts it as a voter, and may be the only one that can win (thesis, section 4.2.2).
+     * That is safe, because {@link #verdict} counts only the votes of voters. See number 36 in DIVERGENCES.md.
+     */
+    boolean mayCampaign() {
+        return server.isVoter() || isLeaving() || isLearnerOfLastResort();
+    }
+
+    /** Whether this server was a voter until an entry that may not be committed yet. */
+    private boolean isLeaving() {
+        return server.log.configurationIndex() > server.log.commitIndex()
+                && server.log.configurationBefore().isVoter(server.self);
+    }
+
+    /** A learner whose whole log is committed is never needed: every majority has a voter with these entries. */
+    private boolean isLearnerOfLastResort() {
+        return server.configuration().isLearner(server.self)
+                && server.log.lastIndex() > server.log.commitIndex()
+                && server.listeningMillis - leaderHeardMillis
+                        >= LEARNER_DELAY_TIMEOUTS * server.options.electionTimeoutMillis();
     }
 
     /**

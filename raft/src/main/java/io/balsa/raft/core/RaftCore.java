@@ -284,7 +284,7 @@ public final class RaftCore {
             // Check-quorum (thesis, section 6.2): a leader that hears from no majority steps down. Otherwise its
             // heartbeats could keep the other servers from electing a leader that works.
             stepDown(false);
-        } else if (server.mayCampaign()) {
+        } else if (election.mayCampaign()) {
             followerReads.refuseAll();
             election.startPreVote();
             onVotesCounted();
@@ -367,8 +367,8 @@ public final class RaftCore {
         reads.confirm(replication);
         transfer.goOn();
         if (membership.advance()) {
-            // This leader managed the group until the configuration without it was committed. Now another server must
-            // lead (section 6).
+            // This leader is not a voter. It managed the group until an entry of its term and its latest configuration
+            // were committed. Now a voter must lead (section 6).
             replication.mostUpToDateVoter().ifPresent(replication::handOver);
             stepDown(false);
         }
@@ -478,7 +478,7 @@ public final class RaftCore {
             }
         } else if (message instanceof Message.TimeoutNow request) {
             if (server.role() == Role.FOLLOWER
-                    && server.mayCampaign()
+                    && election.mayCampaign()
                     && server.leader().equals(Optional.of(request.from()))) {
                 followerReads.refuseAll();
                 election.startElection(true);

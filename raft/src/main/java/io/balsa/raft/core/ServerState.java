@@ -67,17 +67,6 @@ final class ServerState {
         return configuration().isVoter(self);
     }
 
-    /**
-     * Whether this server may campaign. Voters do not check this. A server that is being removed may still campaign until
-     * its removal is committed: it may be the only one with that log entry, and then no other server can win (thesis,
-     * section 4.2.2).
-     */
-    boolean mayCampaign() {
-        return isVoter()
-                || (log.configurationIndex() > log.commitIndex()
-                        && log.configurationBefore().isVoter(self));
-    }
-
     boolean isLeader() {
         return role == Role.LEADER;
     }

@@ -138,6 +138,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Released programs use it. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *   <li>{@code programs}: written against it.
  *   <li>{@code api.txt}: the public members that applications use; see {@link ReleasedApiTest}.
  *   <li>{@code data.txt}: the data directories of a cluster; see {@link ReleasedData}.
- *   <li>{@code expected.json}: what is in this data.
+ *   <li>{@code expected.json}: what is in this data; see {@link ExpectedState}.
+ *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
  * </ul>
  */
 record Release(Path directory) {
@@ -28,6 +29,13 @@ record Release(Path directory) {
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** The releases that have a backup, an export, a saga and prepared transactions. */
+    static List<Release> withTransactions() {
+        return all().stream()
+                .filter(release -> Files.exists(release.file("released.backup")))
+                .toList();
     }
 
     List<Path> programs() {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Assumptions;
 
-/** Three nodes of this version, with the data of a released one, on other ports. */
+/** Nodes of this version, with the data of a released one, on other ports. */
 final class ReleasedCluster implements AutoCloseable {
     private final Deque<Closeable> opened = new ArrayDeque<>();
     private final List<String> addresses = new ArrayList<>();
@@ -44,6 +44,16 @@ final class ReleasedCluster implements AutoCloseable {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Starts one node on a directory that may be empty. */
+    static ReleasedCluster ofOneNode(String clusterId, Path dataDirectory) {
+        ReleasedCluster cluster = new ReleasedCluster();
+        cluster.add(CoordinationNode.builder("n1")
+                .clusterId(clusterId)
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
+                .dataDirectory(dataDirectory));
+        return cluster;
     }
 
     /**
@@ -79,10 +89,14 @@ final class ReleasedCluster implements AutoCloseable {
             CoordinationNode.Builder builder =
                     CoordinationNode.builder(id).clusterId("released").dataDirectory(directory.resolve(id));
             members.forEach(builder::member);
-            CoordinationNode node = builder.start();
-            opened.push(node::close);
-            addresses.add(node.clientAddress().toString());
+            add(builder);
         }
+    }
+
+    private void add(CoordinationNode.Builder builder) {
+        CoordinationNode node = builder.start();
+        opened.push(node::close);
+        addresses.add(node.clientAddress());
     }
 
     String addresses() {

@@ -1,82 +1,159 @@
 package io.balsa.server.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.port.Credentials;
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.server.support.Cli;
-import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
-import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.StateClient;
+import io.balsa.statemachine.session.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Data of released versions opens completely, also on other addresses. */
+/** Data, backups and exports of released versions open completely, also on other addresses. */
 class ReleasedDataTest {
+    private static final String ADMINISTRATOR = "administrator";
+    private static final String WRITER = "writer of shop/ and of sagas";
+
     @TempDir
     private Path directory;
 
+    private ExpectedState expected;
+
     @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#all")
-    void theDataOfAClusterOpensWhole(Release release) throws IOException {
-        Map<String, Object> expected = Cli.parseJson(Files.readString(release.file("expected.json")));
-        try (ReleasedCluster cluster = ReleasedCluster.start(
-                        release.file("data.txt"), directory, (List<?>) expected.get("formerPorts"));
-                Session session = Session.connect(cluster.addresses(), login(expected))) {
-            assertKeys(session, part(expected, "keys"));
-            part(expected, "counter")
-                    .forEach((name, value) ->
-                            assertThat(session.counters().get(name).value()).isEqualTo(((Number) value).longValue()));
-            part(expected, "services").forEach((name, instance) -> assertService(session, name, (List<?>) instance));
-            assertLock(session, part(expected, "lock"));
+    void theDataOfAClusterOpensWhole(Release release) throws Exception {
+        expected = ExpectedState.of(release);
+        try (ReleasedCluster cluster =
+                        ReleasedCluster.start(release.file("data.txt"), directory, expected.formerPorts());
+                Session session = expected.connect(cluster.addresses(), ADMINISTRATOR)) {
+            expected.assertKeys(session, false);
+            expected.assertCounters(session);
+            expected.assertServices(session);
+            expected.assertLocksAreHeld(session);
+            if (Release.withTransactions().contains(release)) {
+                assertUsers(cluster);
+                finishPreparedTransactions(cluster, session, List.of("commit", "undo"));
+                finishSaga(release, cluster);
+            }
         }
     }
 
-    /** As an administrator, if the cluster has users. */
-    private static SessionOptions login(Map<String, Object> expected) {
-        SessionOptions.Builder patient = SessionOptions.builder().requestTimeout(Duration.ofMinutes(2));
-        if (part(expected, "login").get("administrator") instanceof List<?> login) {
-            patient.credentials(Credentials.password((String) login.get(0), (String) login.get(1)));
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withTransactions")
+    void aBackupRestoresEverythingButTheLocks(Release release) throws Exception {
+        expected = ExpectedState.of(release);
+        Path data = directory.resolve("n1");
+        Path config = Files.writeString(
+                directory.resolve("balsa.yaml"),
+                "{node: {id: n1, data_directory: '" + data
+                        + "'}, cluster: {id: restored}, nodes: [{id: n1, address: 127.0.0.1, port: " + LocalPorts.free()
+                        + "}]}");
+        Cli.run("backup", "restore", release.file("released.backup").toString(), "--config", config.toString())
+                .succeeded();
+        try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("restored", data);
+                Session session = expected.connect(cluster.addresses(), ADMINISTRATOR)) {
+            expected.assertKeys(session, false);
+            expected.assertCounters(session);
+            expected.assertLocksAreFree(session);
+            assertUsers(cluster);
+            finishPreparedTransactions(cluster, session, List.of("undo", "commit"));
+            finishSaga(release, cluster);
         }
-        return patient.build();
     }
 
-    private static void assertKeys(Session session, Map<String, Object> keys) {
-        assertThat(keys).isNotEmpty();
-        keys.forEach((key, value) -> assertThat(
-                        session.keyValues().get(key).map(KeyValue::text).orElse(null))
-                .as(key)
-                .isEqualTo(value));
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withTransactions")
+    void anExportIsImportedWithValuesAndTtls(Release release) throws IOException {
+        try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("imported", directory.resolve("n1"));
+                Session session = ExpectedState.of(release).connect(cluster.addresses(), "nobody")) {
+            Cli.runAt(
+                            cluster.addresses(),
+                            "kv",
+                            "import",
+                            release.file("shop.jsonl").toString(),
+                            "--timeout=2m")
+                    .succeeded();
+            ExpectedState.of(release).assertKeys(session, true);
+        }
     }
 
-    private static void assertService(Session session, String name, List<?> instance) {
-        assertThat(session.services().discover(name).services()).singleElement().satisfies(found -> assertThat(List.of(
-                        found.instance().id(),
-                        found.instance().address(),
-                        found.instance().port()))
-                .isEqualTo(instance));
+    private void assertUsers(ReleasedCluster cluster) {
+        Users.All all;
+        try (StateClient client = StateClient.connect(cluster.addresses(), expected.options(ADMINISTRATOR))) {
+            all = client.users().list();
+        }
+        Users.User writer = all.users().stream()
+                .filter(user ->
+                        user.name().equals(expected.login(WRITER).orElseThrow().get(0)))
+                .findFirst()
+                .orElseThrow();
+        assertThat(all.users()).hasSize(2);
+        assertThat(writer.roles()).hasSize(1);
+        assertThat(all.roles()).extracting(Users.Role::name).containsAll(writer.roles());
+        try (Session session = expected.connect(cluster.addresses(), WRITER)) {
+            session.keyValues().put("shop/new", "allowed");
+            assertThatThrownBy(() -> session.keyValues().put("other", "denied"))
+                    .isInstanceOf(AccessDeniedException.class);
+        }
     }
 
-    /** The lock was acquired for a day by the clock of the cluster, which stands still while all nodes are down. */
-    private static void assertLock(Session session, Map<String, Object> lock) {
-        assertThat(session.locks().show((String) lock.get("name")).holders())
-                .singleElement()
-                .satisfies(holder -> assertThat(holder.id()).hasToString((String) lock.get("lease")));
-        long later = session.locks()
-                .acquire("others", Duration.ofMinutes(1), Duration.ZERO)
-                .orElseThrow()
-                .token();
-        assertThat(later).isGreaterThan(((Number) lock.get("token")).longValue());
+    /** @param decisions one per transaction */
+    private void finishPreparedTransactions(ReleasedCluster cluster, Session session, List<String> decisions)
+            throws IOException {
+        assertThat(expected.prepared()).hasSameSizeAs(decisions);
+        for (int i = 0; i < decisions.size(); i++) {
+            Map<String, String> prepared = expected.prepared().get(i);
+            assertThat(run(cluster, "prepared", "list").succeeded()).contains(prepared.get("id"));
+            assertThat(run(cluster, Duration.ofMillis(200), "kv", "get", prepared.get("key"))
+                            .exitCode())
+                    .as("a read waits for the decision")
+                    .isNotZero();
+            run(cluster, "prepared", decisions.get(i), prepared.get("id")).succeeded();
+            assertThat(session.keyValues()
+                            .get(prepared.get("key"))
+                            .orElseThrow()
+                            .text())
+                    .isEqualTo(prepared.get("after " + decisions.get(i)));
+        }
+        assertThat(run(cluster, "kv", "list", "account/").succeeded())
+                .contains(expected.prepared().stream()
+                        .map(prepared -> prepared.get("key"))
+                        .toList());
     }
 
-    @SuppressWarnings("unchecked")
-    private static Map<String, Object> part(Map<String, Object> expected, String name) {
-        return (Map<String, Object>) expected.getOrDefault(name, Map.of());
+    private void finishSaga(Release release, ReleasedCluster cluster) throws Exception {
+        Map<String, Object> saga = expected.part("saga");
+        String name = saga.get("name") + "/" + saga.get("id");
+        assertThat(run(cluster, "saga", "show", name, "--output=json").json()).containsAllEntriesOf(saga);
+        run(cluster, "saga", "retry", name).succeeded();
+        List<String> login = expected.login(WRITER).orElseThrow();
+        ReleasedProgram.compile(
+                        release.file("programs/WaitingSaga.java"), Files.createDirectory(directory.resolve("classes")))
+                .run(cluster.addresses(), login.get(0), login.get(1));
+    }
+
+    private Cli.Result run(ReleasedCluster cluster, String... command) throws IOException {
+        return run(cluster, Duration.ofMinutes(2), command);
+    }
+
+    /** Runs a command as the administrator. */
+    private Cli.Result run(ReleasedCluster cluster, Duration timeout, String... command) throws IOException {
+        List<String> login = expected.login(ADMINISTRATOR).orElseThrow();
+        Path password = Files.writeString(directory.resolve("password"), login.get(1));
+        List<String> all = new ArrayList<>(List.of(command));
+        all.addAll(List.of(
+                "--user=" + login.get(0), "--password-file=" + password, "--timeout=" + timeout.toMillis() + "ms"));
+        return Cli.runAt(cluster.addresses(), all.toArray(String[]::new));
     }
 }

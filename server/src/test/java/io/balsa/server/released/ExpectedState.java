@@ -1,0 +1,142 @@
+package io.balsa.server.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.port.Credentials;
+import io.balsa.server.support.Cli;
+import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The file {@code expected.json} of a release: what its data hold, and how to log in. */
+record ExpectedState(Map<String, Object> json) {
+    static ExpectedState of(Release release) throws IOException {
+        return new ExpectedState(Cli.parseJson(Files.readString(release.file("expected.json"))));
+    }
+
+    /** Name and password of a user; empty if the cluster has no such user. */
+    Optional<List<String>> login(String role) {
+        return Optional.ofNullable((List<?>) part("login").get(role))
+                .map(login -> login.stream().map(String.class::cast).toList());
+    }
+
+    /** Connects as this user, or as nobody if the cluster has no such user. */
+    Session connect(String addresses, String role) {
+        return Session.connect(addresses, options(role));
+    }
+
+    SessionOptions options(String role) {
+        SessionOptions.Builder patient = SessionOptions.builder().requestTimeout(Duration.ofMinutes(2));
+        login(role).ifPresent(login -> patient.credentials(Credentials.password(login.get(0), login.get(1))));
+        return patient.build();
+    }
+
+    /** @param isImported whether the keys came from an export, so that each has version 1 */
+    void assertKeys(Session session, boolean isImported) {
+        assertThat(part("keys")).isNotEmpty();
+        part("keys").forEach((key, expected) -> {
+            Optional<KeyValue> found = session.keyValues().get(key);
+            if (expected instanceof Map<?, ?> details) {
+                assertThat(found).as(key).isPresent();
+                assertValue(found.get(), details, isImported);
+            } else {
+                assertThat(found.map(KeyValue::text).orElse(null)).as(key).isEqualTo(expected);
+            }
+        });
+    }
+
+    private static void assertValue(KeyValue found, Map<?, ?> expected, boolean isImported) {
+        byte[] value = expected.get("value") instanceof String text
+                ? text.getBytes(UTF_8)
+                : Base64.getDecoder().decode((String) expected.get("valueBase64"));
+        assertThat(found.value()).as(found.key()).isEqualTo(value);
+        assertThat(found.version()).as(found.key()).isEqualTo(isImported ? 1 : number(expected.get("version")));
+        if (expected.get("ttlDays") instanceof Number days) {
+            Duration ttl = Duration.ofDays(days.longValue());
+            assertThat(found.remaining().orElseThrow()).as(found.key()).isBetween(ttl.minusDays(1), ttl);
+        } else {
+            assertThat(found.remaining()).as(found.key()).isEmpty();
+        }
+    }
+
+    void assertCounters(Session session) {
+        Map<String, Object> counters = new HashMap<>(part("counters"));
+        counters.putAll(part("counter"));
+        counters.forEach((name, value) ->
+                assertThat(session.counters().get(name).value()).as(name).isEqualTo(number(value)));
+    }
+
+    void assertServices(Session session) {
+        part("services").forEach((name, instance) -> assertThat(
+                        session.services().discover(name).services())
+                .singleElement()
+                .satisfies(found -> assertThat(List.of(
+                                found.instance().id(),
+                                found.instance().address(),
+                                found.instance().port()))
+                        .isEqualTo(instance)));
+    }
+
+    /** The locks were acquired for a day by the clock of the cluster, which stands still while all nodes are down. */
+    void assertLocksAreHeld(Session session) {
+        locks().forEach((name, lock) -> assertThat(session.locks().show(name).holders())
+                .singleElement()
+                .satisfies(holder -> {
+                    assertThat(holder.id()).hasToString((String) lock.get("lease"));
+                    assertThat(holder.id().token()).isEqualTo(number(lock.get("token")));
+                    if (lock.containsKey("client")) {
+                        assertThat(holder.clientName()).isEqualTo(lock.get("client"));
+                    }
+                }));
+        assertTokensGrow(session, "others");
+    }
+
+    void assertLocksAreFree(Session session) {
+        locks().keySet().forEach(name -> assertTokensGrow(session, name));
+    }
+
+    private void assertTokensGrow(Session session, String freeLock) {
+        long later = session.locks()
+                .acquire(freeLock, Duration.ofMinutes(1), Duration.ZERO)
+                .orElseThrow()
+                .token();
+        assertThat(locks().values()).isNotEmpty().allSatisfy(lock -> assertThat(later)
+                .isGreaterThan(number(lock.get("token"))));
+    }
+
+    private Map<String, Map<?, ?>> locks() {
+        Map<String, Map<?, ?>> locks = new HashMap<>();
+        part("locks").forEach((name, lock) -> locks.put(name, (Map<?, ?>) lock));
+        if (part("lock").get("name") instanceof String name) {
+            locks.put(name, part("lock"));
+        }
+        return locks;
+    }
+
+    List<?> formerPorts() {
+        return (List<?>) json.get("formerPorts");
+    }
+
+    @SuppressWarnings("unchecked")
+    List<Map<String, String>> prepared() {
+        return (List<Map<String, String>>) json.get("prepared");
+    }
+
+    @SuppressWarnings("unchecked")
+    Map<String, Object> part(String name) {
+        return (Map<String, Object>) json.getOrDefault(name, Map.of());
+    }
+
+    private static long number(Object json) {
+        return ((Number) json).longValue();
+    }
+}

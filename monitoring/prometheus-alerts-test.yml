@@ -75,6 +75,18 @@ tests:
       - {series: 'balsa_state_lock_wait_seconds{cluster="c",node="n1",lock="l"}', values: '1000x80'}
       - {series: 'balsa_state_size_bytes{cluster="c",node="n1"}', values: '900x80'}
       - {series: 'balsa_state_limit_bytes{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'balsa_memory_used_bytes{cluster="c",node="n1",share="responses"}', values: '950x80'}
+      - {series: 'balsa_memory_limit_bytes{cluster="c",node="n1",share="responses"}', values: '1000x80'}
+      - {series: 'balsa_memory_used_bytes{cluster="c",node="n1",share="history"}', values: '1000x80'}
+      - {series: 'balsa_memory_limit_bytes{cluster="c",node="n1",share="history"}', values: '1000x80'}
+      - {series: 'balsa_memory_used_bytes{cluster="c",node="n1",share="watches"}', values: '500x80'}
+      - {series: 'balsa_memory_limit_bytes{cluster="c",node="n1",share="watches"}', values: '1000x80'}
+      - {series: 'balsa_connections_open{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'balsa_connections_limit{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'balsa_connections_rejected_total{cluster="c",node="n1"}', values: '0+5x80'}
+      - {series: 'balsa_connections_open{cluster="c",node="n2"}', values: '500x80'}
+      - {series: 'balsa_connections_limit{cluster="c",node="n2"}', values: '1000x80'}
+      - {series: 'balsa_connections_rejected_total{cluster="c",node="n2"}', values: '7x80'}
       - {series: 'jvm_gc_live_data_size_bytes{instance="i",job="j"}', values: '900x80'}
       - {series: 'jvm_gc_max_data_size_bytes{instance="i",job="j"}', values: '1000x80'}
       - {series: 'disk_free_bytes{instance="i",job="j",path="data"}', values: '50x80'}
@@ -95,5 +107,8 @@ tests:
           - {labels: '{alertname="BalsaRefusesRequests"}', value: 1}
           - {labels: '{alertname="BalsaLockWaitIsLong"}', value: 1}
           - {labels: '{alertname="BalsaStateIsNearlyFull"}', value: 1}
+          - {labels: '{alertname="BalsaMemoryShareIsExhausted"}', value: 1}
+          - {labels: '{alertname="BalsaConnectionsNearLimit"}', value: 1}
+          - {labels: '{alertname="BalsaRejectsConnections"}', value: 1}
           - {labels: '{alertname="BalsaHeapIsNearlyFull"}', value: 1}
           - {labels: '{alertname="BalsaDiskIsNearlyFull"}', value: 1}

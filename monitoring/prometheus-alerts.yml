@@ -99,6 +99,27 @@ groups:
         annotations:
           summary: "The state of cluster {{ $labels.cluster }} takes {{ $value | humanizePercentage }} of its limit on node {{ $labels.node }}"
           description: "When it is full, the leader refuses new values. Delete keys, or give all nodes a larger heap."
+      # The history, the log and snapshots fill their shares in normal operation, and the state has the rule above.
+      - alert: BalsaMemoryShareIsExhausted
+        expr: avg_over_time(balsa_memory_used_bytes{share!~"state|history|log|snapshots"}[2m]) / balsa_memory_limit_bytes >= 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its memory for {{ $labels.share }}"
+          description: "It rejects or delays what needs more. Reduce the load, or give the node a larger heap (-Xmx)."
+      - alert: BalsaConnectionsNearLimit
+        expr: balsa_connections_open / balsa_connections_limit > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its client connections"
+          description: "At the limit it rejects new clients. Look for clients that leak sessions, or raise network.max_connections and the heap."
+      - alert: BalsaRejectsConnections
+        expr: increase(balsa_connections_rejected_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} rejects new clients at its limit of connections"
+          description: "Close clients, or raise network.max_connections and the heap."
       - alert: BalsaHeapIsNearlyFull
         expr: jvm_gc_live_data_size_bytes / jvm_gc_max_data_size_bytes > 0.85 and on (instance, job) balsa_raft_term
         for: 5m

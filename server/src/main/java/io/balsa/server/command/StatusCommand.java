@@ -6,7 +6,6 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.raft.port.StateSize;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.ExitCode;
 import io.balsa.server.events.ClusterHealth;
@@ -34,8 +33,6 @@ import picocli.CommandLine.Command;
                     + "if nodes of another cluster answer too."
         })
 public final class StatusCommand extends ClusterCommand {
-    private static final int WARNING_PERCENT = 80;
-
     @Override
     public Integer call() {
         ClusterStatus view = ClusterStatus.askAll(cluster);
@@ -147,7 +144,8 @@ public final class StatusCommand extends ClusterCommand {
                 .flatMap(Function.identity())
                 .distinct()
                 .forEach(lines::add);
-        view.narrowest().map(StatusCommand::stateOf).ifPresent(lines::add);
+        view.narrowest().map(ResourceLines::ofState).ifPresent(lines::addAll);
+        lines.addAll(ResourceLines.ofNodes(view.statuses()));
         List<List<String>> caps = new ArrayList<>(List.of(CapReport.HEADER));
         view.answers()
                 .forEach(answer -> answer.cap().ifPresent(cap -> caps.add(CapReport.row(cap, SystemClock.INSTANCE))));
@@ -169,26 +167,6 @@ public final class StatusCommand extends ClusterCommand {
                 Long.toString(status.term()),
                 Long.toString(status.lastApplied()),
                 status.version().orElse("-"));
-    }
-
-    /** How much heap the state takes. When it is nearly full, also says what to do. */
-    private static String stateOf(NodeStatus narrowest) {
-        StateSize size = narrowest.stateSize().orElseThrow();
-        String line = String.format(
-                Locale.ROOT,
-                "the state takes %.1f MiB of the %.1f MiB that node %s has for it",
-                mebibytes(size.bytes()),
-                mebibytes(size.maxBytes()),
-                narrowest.id());
-        return 100 * size.bytes() < WARNING_PERCENT * size.maxBytes()
-                ? line
-                : line
-                        + "; when it is full, new values are refused: delete keys or service instances, or restart that node"
-                        + " with a larger heap (-Xmx) or a higher state.max_bytes";
-    }
-
-    private static double mebibytes(long bytes) {
-        return bytes / (double) (1 << 20);
     }
 
     /** The role of the node. A node that the others exclude has a role that says so. */

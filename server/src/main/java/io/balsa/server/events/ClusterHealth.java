@@ -5,6 +5,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.CertificateLife;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, and it has applied nearly all
@@ -28,7 +30,7 @@ import java.util.OptionalInt;
  * @param voters how many voters the cluster has
  * @param working how many of them work
  * @param survives how many of these may fail before the cluster stops; negative if too few work already
- * @param problems a sentence for each voter that does not work
+ * @param problems a sentence for each voter that does not work, and for each node that rejects new clients
  * @param warnings what may become a problem
  */
 public record ClusterHealth(
@@ -67,8 +69,19 @@ public record ClusterHealth(
                 members.allVoters().size(),
                 members.allVoters().size() - problems.size(),
                 members.isJoint() ? Math.min(survives, spare(members.outgoingVoters(), problems)) : survives,
-                List.copyOf(problems.values()),
+                Stream.concat(problems.values().stream(), fullPorts(answers)).toList(),
                 warnings(best, answers));
+    }
+
+    /** Such a node still votes and serves the clients that it has, so it does not lower {@link #survives}. */
+    private static Stream<String> fullPorts(Collection<NodeStatus> answers) {
+        return answers.stream()
+                .sorted(Comparator.comparing(NodeStatus::id))
+                .flatMap(status -> status
+                        .connections()
+                        .filter(ConnectionCounts::isFull)
+                        .map(counts -> Capacity.ofConnections(status.id(), counts))
+                        .stream());
     }
 
     private static int spare(List<NodeId> voters, Map<NodeId, String> problems) {
@@ -127,6 +140,8 @@ public record ClusterHealth(
                     .filter(CertificateLife::endsSoon)
                     .ifPresent(life -> warnings.add("the certificate of node " + status.id() + " ends in "
                             + rest(life.remaining()) + ": replace the file; no restart is needed"));
+            status.memory().ifPresent(use -> use.exhausted()
+                    .forEach(share -> warnings.add(Capacity.ofShare(status.id(), share))));
         }
         for (MemberProgress member : best.progress()) {
             if (member.slow() && member.silentMillis() < SILENT_MILLIS) {
@@ -144,7 +159,7 @@ public record ClusterHealth(
     /**
      * Whether the cluster has a leader and works as well as asked.
      *
-     * @param failures how many more failures it must survive; if empty, all voters must work
+     * @param failures how many more failures it must survive; if empty, all voters must work, and all nodes must accept clients
      */
     public boolean isHealthy(OptionalInt failures) {
         return leader.isPresent() && (failures.isPresent() ? survives >= failures.getAsInt() : problems.isEmpty());
@@ -160,6 +175,7 @@ public record ClusterHealth(
                 + leader.map(id -> id + " leads, ").orElse("there is no leader, ")
                 + working + " of " + voters + (voters == 1 ? " voter works" : " voters work")
                 + (leader.isEmpty() ? "" : ", " + margin())
+                + (problems.size() > voters - working ? "; a node is at its limit of client connections" : "")
                 + (failures.isPresent() && survives < failures.getAsInt()
                         ? "; it must survive " + failures.getAsInt()
                         : "");

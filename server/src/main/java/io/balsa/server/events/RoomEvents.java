@@ -1,20 +1,34 @@
 package io.balsa.server.events;
 
+import static io.balsa.server.events.Capacity.mebibytes;
+
+import io.balsa.raft.port.ConnectionCounts;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.StateSize;
 import io.balsa.server.DurationFormat;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
-/** Reports a disk that is nearly full, and a replicated state that has nearly reached its limit. Not thread-safe. */
+/** Reports a disk, a replicated state, a share of the memory or a client port that is full, or nearly so. Not thread-safe. */
 final class RoomEvents {
     private static final int NEARLY_FULL_PERCENT = 90;
     private static final int STATE_PERCENT = 80;
     /** With more free space than this, a large disk is not nearly full. */
     private static final long AMPLE_BYTES = 10L << 30;
+    /** A burst of requests fills a share for a moment, which needs no operator. */
+    private static final Duration EXHAUSTED_DELAY = Duration.ofSeconds(10);
+    /** Clients that come and go at the limit must not write two lines each second. */
+    private static final long CONNECTIONS_QUIET_NANOS = Duration.ofSeconds(30).toNanos();
 
+    private final LastingCondition fullPort = new LastingCondition(Duration.ZERO);
+    private final Map<String, LastingCondition> exhaustedShares = new HashMap<>();
+    private long rejectedConnections;
+    private OptionalLong portFullNanos = OptionalLong.empty();
     private final LastingCondition fullDisk = new LastingCondition(Duration.ZERO);
     private final LastingCondition fullState = new LastingCondition(Duration.ZERO);
 
@@ -23,7 +37,42 @@ final class RoomEvents {
         List<Event> events = new ArrayList<>();
         disk(now).ifPresent(events::add);
         now.status().stateSize().flatMap(size -> state(now, size)).ifPresent(events::add);
+        now.status().connections().flatMap(counts -> connections(now, counts)).ifPresent(events::add);
+        now.status().memory().ifPresent(use -> use.shares()
+                .forEach(share ->
+                        share(now, share, use.exhausted().contains(share)).ifPresent(events::add)));
         return events;
+    }
+
+    private Optional<Event> connections(Observation now, ConnectionCounts counts) {
+        // The port may have been full only between two looks.
+        boolean wasFull = counts.isFull() || counts.rejected() > rejectedConnections;
+        rejectedConnections = counts.rejected();
+        if (wasFull) {
+            portFullNanos = OptionalLong.of(now.nanoTime());
+            return fullPort.holds(now.nanoTime())
+                    .map(time ->
+                            Event.warning(Capacity.ofConnections(now.status().id(), counts)));
+        }
+        if (now.nanoTime() - portFullNanos.orElse(now.nanoTime()) < CONNECTIONS_QUIET_NANOS) {
+            return Optional.empty();
+        }
+        return fullPort.ended(now.nanoTime())
+                .map(time -> Event.info("the client port accepts new clients again: " + counts.open() + " of "
+                        + counts.max() + " connections are open"));
+    }
+
+    private Optional<Event> share(Observation now, MemoryUse.Share share, boolean isExhausted) {
+        LastingCondition condition =
+                exhaustedShares.computeIfAbsent(share.name(), name -> new LastingCondition(EXHAUSTED_DELAY));
+        return isExhausted
+                ? condition
+                        .holds(now.nanoTime())
+                        .map(time -> Event.warning(Capacity.ofShare(now.status().id(), share)))
+                : condition
+                        .ended(now.nanoTime())
+                        .map(time -> Event.info("the memory for " + share.name() + " has capacity again, after "
+                                + DurationFormat.round(time)));
     }
 
     private Optional<Event> disk(Observation now) {
@@ -62,9 +111,5 @@ final class RoomEvents {
 
     private static double percent(long part, long whole) {
         return whole == 0 ? 0 : 100.0 * part / whole;
-    }
-
-    private static String mebibytes(long bytes) {
-        return String.format(Locale.ROOT, "%.1f", bytes / (double) (1 << 20));
     }
 }

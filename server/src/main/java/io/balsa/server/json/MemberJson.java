@@ -3,7 +3,9 @@ package io.balsa.server.json;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateSize;
 import java.util.Locale;
@@ -14,7 +16,7 @@ import java.util.Optional;
 public final class MemberJson {
     private MemberJson() {}
 
-    /** How far the log of a node reaches, and how much room its state takes. */
+    /** How far the log of a node reaches, and how much of its memory and connections is in use. */
     public static Map<String, Object> log(NodeStatus status) {
         return new JsonObject()
                 .with("commitIndex", status.commitIndex())
@@ -23,7 +25,30 @@ public final class MemberJson {
                 .with("firstIndex", status.firstIndex())
                 .with("snapshotIndex", status.snapshotIndex())
                 .withPresent("stateBytes", status.stateSize().map(StateSize::bytes))
-                .withPresent("maxStateBytes", status.stateSize().map(StateSize::maxBytes));
+                .withPresent("maxStateBytes", status.stateSize().map(StateSize::maxBytes))
+                .withPresent("memory", status.memory().map(MemberJson::memory))
+                .withPresent("connections", status.connections().map(MemberJson::connections));
+    }
+
+    private static Map<String, Object> memory(MemoryUse use) {
+        Map<String, Object> shares = new JsonObject();
+        use.shares()
+                .forEach(share -> shares.put(
+                        share.name(),
+                        new JsonObject().with("usedBytes", share.usedBytes()).with("limitBytes", share.limitBytes())));
+        Map<String, Object> state = new JsonObject();
+        use.state().forEach(part -> state.put(part.name(), part.bytes()));
+        return new JsonObject()
+                .with("heapBytes", use.heapBytes())
+                .with("shares", shares)
+                .with("stateBytes", state);
+    }
+
+    private static Map<String, Object> connections(ConnectionCounts counts) {
+        return new JsonObject()
+                .with("open", counts.open())
+                .with("max", counts.max())
+                .with("rejected", counts.rejected());
     }
 
     /** What the cluster knows of a member. Only the leader knows how far its log reaches. */

@@ -7,8 +7,11 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.StateSize;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +66,35 @@ class StatusTableTest {
                         "balsa-2.example.com:7201  balsa-2  no answer  -     -        -",
                         "unknown address           balsa-3  not asked  -     -        -")
                 .allMatch(line -> line.length() <= 80);
+    }
+
+    @Test
+    void theLargestUsersOfMemoryComeFirst() {
+        long mib = 1 << 20;
+        NodeStatus status = view(10, Map.of())
+                .statuses()
+                .get(0)
+                .withStateSize(new StateSize(30 * mib, 85 * mib))
+                .withConnections(new ConnectionCounts(12, 4096, 0))
+                .withMemory(new MemoryUse(
+                        256 * mib,
+                        List.of(
+                                new MemoryUse.Share("state", 30 * mib, 85 * mib),
+                                new MemoryUse.Share("history", mib, 5 * mib),
+                                new MemoryUse.Share("log", 2 * mib, 24 * mib),
+                                new MemoryUse.Share("responses", 7 * mib / 2, 16 * mib)),
+                        List.of(
+                                new MemoryUse.Part("keys", 10 * mib),
+                                new MemoryUse.Part("locks", 100),
+                                new MemoryUse.Part("results", 20 * mib))));
+        ClusterStatus view = new ClusterStatus(List.of(new ClusterStatus.Answer(
+                HostAndPort.parse(address(1)), Optional.of(status), Optional.empty(), "", false)));
+        assertThat(StatusCommand.lines(view))
+                .endsWith(
+                        "the state takes 30.0 MiB of the 85.0 MiB that node balsa-1 has for it",
+                        "its largest parts: results 20.0 MiB, keys 10.0 MiB",
+                        "NODE     CLIENTS  HEAP MiB  LARGEST SHARES, USED/LIMIT MiB",
+                        "balsa-1  12/4096  256       state 30.0/85.0, responses 3.5/16.0, log 2.0/24.0");
     }
 
     /** A server of an older version does not say where the others take clients. It knows all the same whether they answer. */

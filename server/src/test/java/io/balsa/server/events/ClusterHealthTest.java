@@ -7,7 +7,9 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.CertificateLife;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,8 @@ class ClusterHealthTest {
     private final Map<NodeId, Long> silentMillis = new HashMap<>();
     private final Map<NodeId, Long> roundTripMillis = new HashMap<>();
     private final Map<NodeId, CertificateLife> certificates = new HashMap<>();
+    private final Map<NodeId, Integer> connections = new HashMap<>();
+    private final Map<NodeId, Long> watchBytes = new HashMap<>();
     private boolean isLed = true;
 
     @Test
@@ -94,6 +98,31 @@ class ClusterHealthTest {
                         "node n4 answers the leader only after 240 ms: the network between them is slow, or its machine is busy");
     }
 
+    @Test
+    void aNodeAtItsLimitOfConnectionsIsAProblemButStillVotes() {
+        connections.put(ALL.get(1), 100);
+        ClusterHealth health = health();
+        assertThat(health.isHealthy(OptionalInt.empty())).isFalse();
+        assertThat(health.isHealthy(OptionalInt.of(2))).isTrue();
+        assertThat(health.problems())
+                .singleElement()
+                .asString()
+                .startsWith("node n2 is at its limit of 100 client connections");
+        assertThat(health.summary(OptionalInt.empty()))
+                .isEqualTo(
+                        "not healthy: n1 leads, 5 of 5 voters work, and the cluster survives 2 more failures; a node is at its limit of client connections");
+    }
+
+    @Test
+    void anExhaustedShareOfTheMemoryIsAWarning() {
+        watchBytes.put(ALL.get(2), 8L << 20);
+        assertThat(health().isHealthy(OptionalInt.empty())).isTrue();
+        assertThat(health().warnings())
+                .singleElement()
+                .asString()
+                .startsWith("node n3 uses 8.0 of its 8.0 MiB for watches");
+    }
+
     private ClusterHealth health() {
         List<NodeStatus> answers = new ArrayList<>();
         for (NodeId id : ALL) {
@@ -120,7 +149,12 @@ class ClusterHealthTest {
                         COMMITTED,
                         leads ? progress() : List.of(),
                         Optional.empty())
-                .withCertificate(Optional.ofNullable(certificates.get(id)));
+                .withCertificate(Optional.ofNullable(certificates.get(id)))
+                .withConnections(new ConnectionCounts(connections.getOrDefault(id, 99), 100, 3))
+                .withMemory(new MemoryUse(
+                        256 << 20,
+                        List.of(new MemoryUse.Share("watches", watchBytes.getOrDefault(id, 0L), 8 << 20)),
+                        List.of()));
     }
 
     private List<MemberProgress> progress() {

@@ -6,7 +6,9 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateSize;
 import io.balsa.server.support.Transcript;
@@ -37,6 +39,9 @@ class EventsTest {
             "members", "n1,n2,n3",
             "term", "3",
             "stateMegabytes", "0",
+            "connections", "0",
+            "rejected", "0",
+            "sharePercent", "0",
             "roundTripMillis", "0",
             "freeDiskMegabytes", "51200");
 
@@ -113,19 +118,26 @@ class EventsTest {
                         member.equals(N3) && number("roundTripMillis") > 100))
                 .toList();
         return new NodeStatus(
-                "test",
-                N1,
-                isLeading ? Role.LEADER : Role.FOLLOWER,
-                number("term"),
-                leader.map(id -> new LeaderHint(id, "host:1")),
-                Configuration.of(List.copyOf(nodes("members"))),
-                1,
-                1,
-                0,
-                1,
-                1,
-                isLeading ? progress : List.of(),
-                Optional.empty(),
-                Optional.of(new StateSize(number("stateMegabytes") << 20, 100 << 20)));
+                        "test",
+                        N1,
+                        isLeading ? Role.LEADER : Role.FOLLOWER,
+                        number("term"),
+                        leader.map(id -> new LeaderHint(id, "host:1")),
+                        Configuration.of(List.copyOf(nodes("members"))),
+                        1,
+                        1,
+                        0,
+                        1,
+                        1,
+                        isLeading ? progress : List.of(),
+                        Optional.empty(),
+                        Optional.of(new StateSize(number("stateMegabytes") << 20, 100 << 20)))
+                .withConnections(new ConnectionCounts((int) number("connections"), 100, number("rejected")))
+                .withMemory(new MemoryUse(
+                        GIB,
+                        Stream.of("history", "responses")
+                                .map(name -> new MemoryUse.Share(name, number("sharePercent") << 20, 100 << 20))
+                                .toList(),
+                        List.of()));
     }
 }

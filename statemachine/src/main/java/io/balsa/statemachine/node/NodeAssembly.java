@@ -72,8 +72,9 @@ final class NodeAssembly {
         description.story.ifPresent(stateMachine::tell);
         StateSizeLimit room = new StateSizeLimit(id, description.maxStateBytes, stateMachine::heapUse);
         MemberFormats formats = new MemberFormats();
-        UnaryOperator<NodeStatus> completion =
-                status -> status.withStateSize(room.size()).withCertificate(lifeOfCertificate(tls));
+        UnaryOperator<NodeStatus> completion = status -> status.withStateSize(room.size())
+                .withMemory(MemoryReport.of(memory, stateMachine.heapUse()))
+                .withCertificate(lifeOfCertificate(tls));
         CommandGate commands = new CommandGate(service, room, formats, stateMachine::usesTransactionFormat, completion);
         RaftService forClients = description.clientService.apply(commands);
         KnownRules rules = new KnownRules(commands, settings.dataDirectory());

@@ -3,6 +3,9 @@ package io.balsa.statemachine.node;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.NodeFigures;
+import io.balsa.raft.port.ConnectionCounts;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateSize;
 import io.balsa.raft.tls.TlsContext;
@@ -57,6 +60,8 @@ public final class NodeMetrics implements MeterBinder {
         bindMembers(registry, tags, own);
         bindLog(registry, tags);
         bindState(registry, tags);
+        bindMemory(registry, tags);
+        bindConnections(registry, tags);
         bindProcess(registry, tags);
         NodeFigures figures = node.raft().figures();
         for (int kind = 0; kind < figures.requests().size(); kind++) {
@@ -192,6 +197,63 @@ public final class NodeMetrics implements MeterBinder {
                         "Heap that the replicated state may take on the node",
                         BaseUnits.BYTES,
                         status -> status.stateSize().map(StateSize::maxBytes).orElse(0L))
+                .tags(tags)
+                .register(registry);
+    }
+
+    private void bindMemory(MeterRegistry registry, Tags tags) {
+        for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
+            Gauge.builder("balsa.memory.used", node, own -> own.memory()
+                            .share(use)
+                            .usedBytes())
+                    .description("Memory that is in use, per share of the node's budget")
+                    .baseUnit(BaseUnits.BYTES)
+                    .tags(tags.and("share", use.label()))
+                    .register(registry);
+            Gauge.builder("balsa.memory.limit", node, own -> own.memory()
+                            .share(use)
+                            .limitBytes())
+                    .description("The size of each share of the node's memory budget")
+                    .baseUnit(BaseUnits.BYTES)
+                    .tags(tags.and("share", use.label()))
+                    .register(registry);
+        }
+        List<MemoryUse.Part> parts = node.status().memory().orElseThrow().state();
+        for (int i = 0; i < parts.size(); i++) {
+            int place = i;
+            gauge(
+                            "balsa.state.part.size",
+                            "Heap that one kind of data takes in the replicated state",
+                            BaseUnits.BYTES,
+                            status -> status.memory()
+                                    .orElseThrow()
+                                    .state()
+                                    .get(place)
+                                    .bytes())
+                    .tags(tags.and("part", parts.get(place).name()))
+                    .register(registry);
+        }
+    }
+
+    private void bindConnections(MeterRegistry registry, Tags tags) {
+        gauge("balsa.connections.open", "Open connections on the client port", null, status -> status.connections()
+                        .map(ConnectionCounts::open)
+                        .orElse(0))
+                .tags(tags)
+                .register(registry);
+        gauge(
+                        "balsa.connections.limit",
+                        "The limit of connections on the client port",
+                        null,
+                        status ->
+                                status.connections().map(ConnectionCounts::max).orElse(0))
+                .tags(tags)
+                .register(registry);
+        FunctionCounter.builder("balsa.connections.rejected", node, own -> own.status()
+                        .connections()
+                        .map(ConnectionCounts::rejected)
+                        .orElse(0L))
+                .description("Connections that the client port rejected at its limit")
                 .tags(tags)
                 .register(registry);
     }

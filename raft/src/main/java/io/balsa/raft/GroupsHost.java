@@ -82,7 +82,7 @@ final class GroupsHost implements AutoCloseable {
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
         // here.
         transports.listen();
-        data.directory().ifPresent(directory -> transports.marked(directory.addMark()));
+        data.directory().ifPresent(directory -> transports.marked(directory.markStart()));
         logs = data.directory().map(directory -> parts.keep("log", SharedGroupLogs.open(directory)));
         host = parts.keep("groups", new RaftHost(description.id, transports, SystemClock.INSTANCE));
         data.directory()

@@ -177,6 +177,7 @@ final class Administrator {
     /** Whether the group can lose more machines for ever, under every configuration that is or may come into effect. */
     boolean canMiss(Set<NodeId> more) {
         return cluster.isFounded()
+                && cluster.nemesis().directories().staysMinority(more)
                 && possibleVoters().stream()
                         .allMatch(voters -> voters.stream()
                                         .filter(id -> !isLost(id) && !more.contains(id))

@@ -91,6 +91,11 @@ final class Ledger {
         return members.possible(committedEntries());
     }
 
+    /** See {@link Members#everVoters}. */
+    Set<List<NodeId>> everVoters() {
+        return members.everVoters();
+    }
+
     /** A committed entry. */
     LogEntry committed(long index) {
         return committed.get((int) (index - base) - 1).entry();

@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -23,6 +24,7 @@ final class LostDirectories {
     private final Cluster cluster;
     private final World world;
     private final SplittableRandom random;
+    private final Set<NodeId> oldCopies = new HashSet<>();
     private boolean majorityWiped;
 
     LostDirectories(Cluster cluster) {
@@ -62,15 +64,44 @@ final class LostDirectories {
         SimulatedNode.Copy copy = node.copyDirectory();
         node.start();
         world.after(random.nextLong(LONGEST_NANOS), () -> {
-            boolean may =
-                    !cluster.nemesis().isCalm() && isSoundVoter(node) && canLose(node) && isKnownToAll(node, copy);
-            if (may) {
-                node.restore(copy);
+            if (!cluster.nemesis().isCalm() && restore(node, copy)) {
                 cluster.nemesis().struck(Fault.OLD_COPY);
                 cluster.nemesis().restartLater(node);
             }
         });
         return false;
+    }
+
+    /** Replaces a server's directory by an old copy, if the group can recognize the copy and do without the server. */
+    boolean restore(SimulatedNode node, SimulatedNode.Copy copy) {
+        if (!isSoundVoter(node) || !isKnownToAll(node, copy)) {
+            return false;
+        }
+        oldCopies.add(node.id());
+        if (!canLose(node)) {
+            oldCopies.remove(node.id());
+            return false;
+        }
+        node.restore(copy);
+        return true;
+    }
+
+    /**
+     * Whether no old copy can get a majority from servers that have lost their data, if more servers lose theirs. A copy does not know
+     * that its configuration was replaced, so former configurations count too. Such a majority can't tell itself from a group whose
+     * other servers are down.
+     */
+    boolean staysMinority(Set<NodeId> more) {
+        return cluster.ledger().everVoters().stream()
+                .filter(voters -> !Collections.disjoint(voters, oldCopies))
+                .allMatch(voters -> voters.stream()
+                                .filter(id -> more.contains(id) || runsWithoutItsData(id))
+                                .count()
+                        <= voters.size() / 2);
+    }
+
+    private boolean runsWithoutItsData(NodeId id) {
+        return cluster.node(id).isRuined() && !cluster.node(id).isGoneForever();
     }
 
     /**

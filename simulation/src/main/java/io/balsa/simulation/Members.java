@@ -16,12 +16,19 @@ import java.util.Set;
 final class Members {
     private final World world;
     private final Set<LogEntry> uncommitted = new LinkedHashSet<>();
+    private final Set<List<NodeId>> everVoters = new HashSet<>();
     private Configuration committed;
     private long committedIndex;
 
     Members(World world, Configuration first) {
         this.world = world;
         this.committed = first;
+        everVoters.add(first.voters());
+    }
+
+    /** Every set of voters that any log has had. A server on an old copy of its directory may still believe in any of them. */
+    Set<List<NodeId>> everVoters() {
+        return everVoters;
     }
 
     Configuration committed() {
@@ -34,7 +41,12 @@ final class Members {
      * @return whether the entry holds a configuration that was not seen before
      */
     boolean seen(LogEntry entry) {
-        return entry.type() == EntryType.CONFIGURATION && entry.index() > committedIndex && uncommitted.add(entry);
+        boolean isNew =
+                entry.type() == EntryType.CONFIGURATION && entry.index() > committedIndex && uncommitted.add(entry);
+        if (isNew) {
+            everVoters.add(Configuration.decode(entry.payload()).voters());
+        }
+        return isNew;
     }
 
     List<Configuration> possible(long commitIndex) {

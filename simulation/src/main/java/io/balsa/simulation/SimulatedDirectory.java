@@ -1,9 +1,9 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.storage.Introduction;
 import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.MarkHistory;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class SimulatedDirectory {
     private final SplittableRandom random;
     private final KnownPeers knownPeers = KnownPeers.inMemory();
     private final Map<NodeId, Long> met = new HashMap<>();
-    private Lineage lineage = Lineage.NONE;
+    private MarkHistory marks = MarkHistory.NONE;
 
     SimulatedDirectory(SplittableRandom random) {
         this.random = random;
@@ -34,13 +34,13 @@ final class SimulatedDirectory {
     SimulatedDirectory copy() {
         SimulatedDirectory copy = new SimulatedDirectory(random.split());
         System.arraycopy(storeId, 0, copy.storeId, 0, ID_BYTES);
-        copy.lineage = lineage;
+        copy.marks = marks;
         return copy;
     }
 
     /** Adds a mark, because a server starts on this directory. */
     void addMark() {
-        lineage = lineage.next(random.nextLong());
+        marks = marks.afterStart(random.nextLong());
     }
 
     /** The random id of the directory, in hexadecimal digits. */
@@ -49,17 +49,17 @@ final class SimulatedDirectory {
     }
 
     Introduction introduction(boolean joining) {
-        return new Introduction(storeId, lineage, joining);
+        return new Introduction(storeId, marks.lineage(), joining);
     }
 
     /** Notes that this directory's server has let in the server of another one. */
     void letIn(NodeId peer, SimulatedDirectory its) {
-        met.merge(peer, its.lineage.number(), Math::max);
+        met.merge(peer, its.marks.lineage().number(), Math::max);
     }
 
     /** Whether this directory's server can recognize an old copy: it has met a later start of the copied directory. */
     boolean knowsThatIsOld(NodeId peer, SimulatedDirectory copy) {
-        return met.getOrDefault(peer, 0L) > copy.lineage.number();
+        return met.getOrDefault(peer, 0L) > copy.marks.lineage().number();
     }
 
     KnownPeers knownPeers() {

@@ -147,6 +147,11 @@ final class SimulatedNode {
         return ruined || isStranger() || disk.isDamaged();
     }
 
+    /** Whether the server can never start again. */
+    boolean isGoneForever() {
+        return ruined;
+    }
+
     /** Loses the disk and so the server: no other server may return with its id. */
     void loseDisk() {
         end();

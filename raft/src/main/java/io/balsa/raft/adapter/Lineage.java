@@ -17,7 +17,7 @@ public record Lineage(long number, List<Long> marks) {
     public static final Lineage NONE = new Lineage(0, List.of());
 
     /** The number of marks that are kept. A server that missed more than this can't tell two copies apart. */
-    static final int MAX_MARKS = 32;
+    public static final int MAX_MARKS = 32;
 
     private static final int RADIX = 16;
 

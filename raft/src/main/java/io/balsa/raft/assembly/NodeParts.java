@@ -132,7 +132,7 @@ public final class NodeParts implements AutoCloseable {
         // here.
         transport.listen();
         // Must come before the node starts, because the transport sends the mark to each peer when it connects.
-        data.directory().ifPresent(directory -> transport.marked(directory.addMark()));
+        data.directory().ifPresent(directory -> transport.marked(directory.markStart()));
         NodeData.Storage storage = data.openStorage(parts, settings.logStorage);
         NodeId id = data.id();
         RaftNode node = keep(

@@ -173,6 +173,16 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
     }
 
     /**
+     * Marks the directory for a start of its server, durably. Unlike with {@link #addMark}, no number of calls makes an old copy
+     * unrecognizable. The caller must call {@link #addMark} about once a minute while the log grows.
+     *
+     * @throws DataDirectoryException if the mark can't be written, or the current one is corrupt
+     */
+    public Lineage markStart() {
+        return identity.markStart();
+    }
+
+    /**
      * Opens the node's term and vote.
      *
      * @throws StorageException if they are missing or damaged

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The file {@code node.properties} of a data directory: which node owns the directory, its store id and marks, and where its log is.
@@ -45,6 +46,9 @@ final class DirectoryIdentity {
 
     /** Versions of Balsa without marks keep this line unchanged. */
     private static final String LINEAGE_KEY = "lineage";
+
+    /** See {@link MarkHistory#starts}. Older versions keep this line unchanged. */
+    private static final String STARTS_KEY = "marked-starts";
 
     private final Path directory;
 
@@ -218,6 +222,7 @@ final class DirectoryIdentity {
         changed.put(STORE_KEY, storeId);
         changed.put(NODE_KEY, nodeId().onNewDisk(storeId).orElseThrow().value());
         changed.remove(LINEAGE_KEY);
+        changed.remove(STARTS_KEY);
         replace(changed);
     }
 
@@ -281,24 +286,36 @@ final class DirectoryIdentity {
         return content.containsKey(LOG_KEY) ? FORMAT_VERSION_WITH_SHARED_LOG : FORMAT_VERSION;
     }
 
-    /** Adds a random mark, durably. */
+    /** Adds a random mark for a grown log, durably. */
     synchronized Lineage addMark() {
-        Lineage lineage;
+        return save(marks().afterGrowth(new SecureRandom().nextLong()));
+    }
+
+    /** Adds a random mark for a start, durably, unless {@link MarkHistory} withholds it. */
+    synchronized Lineage markStart() {
+        return save(marks().afterStart(new SecureRandom().nextLong()));
+    }
+
+    private MarkHistory marks() {
+        return new MarkHistory(
+                parse(LINEAGE_KEY, Lineage::decode, Lineage.NONE), parse(STARTS_KEY, Integer::valueOf, 0));
+    }
+
+    private <T> T parse(String key, Function<String, T> parser, T absent) {
         try {
-            lineage = Optional.ofNullable(content.get(LINEAGE_KEY))
-                    .map(Lineage::decode)
-                    .orElse(Lineage.NONE)
-                    .next(new SecureRandom().nextLong());
+            return content.containsKey(key) ? parser.apply(content.get(key)) : absent;
         } catch (IllegalArgumentException e) {
             throw DirectoryFailures.damaged(
-                    directory,
-                    fileIn(directory) + " has the invalid line '" + LINEAGE_KEY + "=" + content.get(LINEAGE_KEY) + "'",
-                    e);
+                    directory, fileIn(directory) + " has the invalid line '" + key + "=" + content.get(key) + "'", e);
         }
+    }
+
+    private Lineage save(MarkHistory marks) {
         Map<String, String> changed = new LinkedHashMap<>(content);
-        changed.put(LINEAGE_KEY, lineage.encode());
+        changed.put(LINEAGE_KEY, marks.lineage().encode());
+        changed.put(STARTS_KEY, Integer.toString(marks.starts()));
         replace(changed);
-        return lineage;
+        return marks.lineage();
     }
 
     private void replace(Map<String, String> changed) {

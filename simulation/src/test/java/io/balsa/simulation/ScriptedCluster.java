@@ -1,0 +1,63 @@
+package io.balsa.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.port.ClientRequest;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Three simulated servers without clients or random faults. A test injects the faults, and the usual invariants are checked. */
+final class ScriptedCluster {
+    private static final int SPARES = 2;
+    private static final long DELAY_NANOS = 1_000_000;
+
+    final Cluster cluster;
+    private final World world = new World(1, new Trace(0, Optional.empty()));
+
+    ScriptedCluster() {
+        FaultPlan plan = new FaultPlan(
+                3, SPARES, 0, Set.of(), DELAY_NANOS, 0, 0, DELAY_NANOS, 0, 0, DELAY_NANOS, 1_000, 10, 1 << 20, false);
+        cluster = new Cluster(world, SimulationOptions.defaults(), plan);
+        cluster.nodes().forEach(SimulatedNode::start);
+        settle();
+    }
+
+    SimulatedNode node(int index) {
+        return cluster.nodes().get(index);
+    }
+
+    /** Runs long enough for handshakes, an election and a membership change. */
+    void settle() {
+        world.runUntil(world.nowNanos() + TimeUnit.SECONDS.toNanos(5));
+    }
+
+    /** Stops a server, copies its directory, and starts it again. */
+    SimulatedNode.Copy copy(SimulatedNode node) {
+        node.kill();
+        SimulatedNode.Copy copy = node.copyDirectory();
+        node.start();
+        settle();
+        return copy;
+    }
+
+    /** Replaces a voter by a new server. */
+    void replace(SimulatedNode voter) {
+        SimulatedNode spare = cluster.install(Optional.empty());
+        spare.start();
+        change(new MembershipChange.AddLearner(spare.id(), ""));
+        change(new MembershipChange.Replace(voter.id(), spare.id()));
+        assertThat(cluster.ledger().configuration().voters())
+                .contains(spare.id())
+                .doesNotContain(voter.id());
+    }
+
+    private void change(MembershipChange change) {
+        for (SimulatedNode node : cluster.nodes()) {
+            CompletableFuture<?> unused = node.submit(new ClientRequest.ChangeMembership(change));
+        }
+        settle();
+    }
+}

@@ -1,5 +1,6 @@
 package io.balsa.simulation;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -107,12 +108,15 @@ record FaultPlan(
     }
 
     /** Describes the drawn values for people, in lines that fit a terminal. */
-    List<String> describe(long seed) {
+    List<String> describe(long seed, Duration chaos) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 String.format(Locale.ROOT, "seed %d: %d servers, %d spares, %d clients", seed, nodes, spares, clients));
         lines.add(String.format(
-                Locale.ROOT, "a fault about every %d ms, of these kinds:", meanPauseBetweenFaultsNanos / MILLI));
+                Locale.ROOT,
+                "for %d s, a fault about every %d ms, of these kinds:",
+                chaos.toSeconds(),
+                meanPauseBetweenFaultsNanos / MILLI));
         StringBuilder line = new StringBuilder();
         for (Fault kind : kinds) {
             if (line.length() + kind.spelling().length() > LINE_WIDTH) {

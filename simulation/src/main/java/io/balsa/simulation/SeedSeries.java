@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 public final class SeedSeries {
     private static final int TAIL_LINES = 40;
 
-    private final SimulationOptions options;
+    private final SimulationOptions baseOptions;
+    private final boolean varied;
     private final long fromSeed;
     private final long seeds;
     private final long deadlineNanos;
@@ -62,12 +63,14 @@ public final class SeedSeries {
 
     private SeedSeries(
             SimulationOptions options,
+            boolean varied,
             long fromSeed,
             long seeds,
             Optional<Duration> longest,
             int threads,
             Consumer<SimulationResult> listener) {
-        this.options = options;
+        this.baseOptions = options;
+        this.varied = varied;
         this.listener = listener;
         this.fromSeed = fromSeed;
         this.seeds = seeds;
@@ -96,9 +99,23 @@ public final class SeedSeries {
             Optional<Duration> longest,
             int threads,
             Consumer<SimulationResult> listener) {
-        SeedSeries series = new SeedSeries(options, fromSeed, seeds, longest, threads, listener);
-        series.start();
-        return series;
+        return new SeedSeries(options, false, fromSeed, seeds, longest, threads, listener).start();
+    }
+
+    /** Like {@code begin}, but runs each seed with its own {@linkplain SimulationOptions#variedBy variation} of the options. */
+    public static SeedSeries beginVaried(
+            SimulationOptions options,
+            long fromSeed,
+            long seeds,
+            Optional<Duration> longest,
+            int threads,
+            Consumer<SimulationResult> listener) {
+        return new SeedSeries(options, true, fromSeed, seeds, longest, threads, listener).start();
+    }
+
+    /** The command that replays a seed of a series with the default options. */
+    public static String replayCommand(long seed, boolean varied) {
+        return "balsa simulate " + (varied ? "--vary " : "") + "--replay " + seed;
     }
 
     /** Starts no further seeds. Those that are running continue to their end. */
@@ -106,11 +123,12 @@ public final class SeedSeries {
         stopped = true;
     }
 
-    private void start() {
+    private SeedSeries start() {
         for (int i = 0; i < running.length; i++) {
             running[i] = DaemonThreads.create("balsa-simulation-" + i, this::runSeeds);
             running[i].start();
         }
+        return this;
     }
 
     private void runSeeds() {
@@ -129,6 +147,7 @@ public final class SeedSeries {
 
     private void run(long seed) {
         try {
+            SimulationOptions options = varied ? baseOptions.variedBy(seed) : baseOptions;
             SimulationResult first = Simulator.run(seed, options);
             SimulationResult second = Simulator.run(seed, options);
             if (first.comparedWith(second).passed()) {
@@ -162,7 +181,7 @@ public final class SeedSeries {
 
     private synchronized void crash(long seed, Throwable failed) {
         crash = Optional.of(new IllegalStateException(
-                "the simulator itself failed on seed " + seed + "; to see how, run: balsa simulate --replay " + seed,
+                "the simulator itself failed on seed " + seed + "; to see how, run: " + replayCommand(seed, varied),
                 failed));
     }
 

@@ -5,10 +5,14 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.CoordinationStateMachine;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -33,6 +37,10 @@ public record SimulationOptions(
         int tailLines) {
     private static final int MOST_NODES = 9;
     private static final int HEARTBEATS_PER_TIMEOUT = 5;
+    private static final long MIN_VARIED_SECONDS = 5;
+    private static final int VARIED_DOUBLINGS = 5;
+    private static final List<Integer> VARIED_NODES = List.of(1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7);
+    private static final int MAX_FEW_FAULTS = 12;
 
     public SimulationOptions {
         Objects.requireNonNull(stateMachine, "stateMachine");
@@ -58,6 +66,25 @@ public record SimulationOptions(
     /** The same settings, but with the last lines of the trace. */
     public SimulationOptions withTailLines(int lines) {
         return new SimulationOptions(stateMachine, workload, faults, nodes, chaos, progressBound, lines);
+    }
+
+    /**
+     * These settings, with the duration of the faults, the number of servers and the kinds of faults drawn from a seed. Faults last 5 to
+     * 160 s, groups begin with 1 to 7 servers, and half of the seeds concentrate on a few of these settings' kinds of faults.
+     */
+    public SimulationOptions variedBy(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        // Each doubling of the duration is equally likely, so long runs don't take all the time.
+        long shortestSeconds = MIN_VARIED_SECONDS << random.nextInt(VARIED_DOUBLINGS);
+        Duration duration = Duration.ofSeconds(random.nextLong(shortestSeconds, 2 * shortestSeconds + 1));
+        int servers = VARIED_NODES.get(random.nextInt(VARIED_NODES.size()));
+        Set<Fault> mix = faults;
+        if (random.nextBoolean()) {
+            List<Fault> shuffled = new ArrayList<>(faults);
+            Collections.shuffle(shuffled, new Random(random.nextLong()));
+            mix = Set.copyOf(shuffled.subList(0, Math.min(shuffled.size(), random.nextInt(2, MAX_FEW_FAULTS + 1))));
+        }
+        return new SimulationOptions(stateMachine, workload, mix, servers, duration, progressBound, tailLines);
     }
 
     RaftOptions raftOptions(long seed, FaultPlan plan, Duration electionTimeout) {

@@ -52,7 +52,7 @@ public final class Simulator {
         this.clients = new Clients(cluster, workload);
         cluster.ledger().onFirstApplied(workload::applied);
         if (trace.isReadable()) {
-            plan.describe(seed).forEach(line -> trace.line(0, "--", line));
+            plan.describe(seed, options.chaos()).forEach(line -> trace.line(0, "--", line));
         }
     }
 

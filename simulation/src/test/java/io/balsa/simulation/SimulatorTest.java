@@ -37,6 +37,19 @@ class SimulatorTest {
     }
 
     @Test
+    void seedsVaryTheDurationTheNodesAndTheFaults() {
+        List<SimulationOptions> varied =
+                LongStream.rangeClosed(1, 2_000).mapToObj(OPTIONS::variedBy).toList();
+        assertThat(varied).extracting(SimulationOptions::nodes).containsOnly(1, 2, 3, 4, 5, 6, 7);
+        assertThat(varied)
+                .extracting(options -> options.chaos().toSeconds())
+                .contains(5L, 160L)
+                .allMatch(seconds -> seconds >= 5 && seconds <= 160);
+        assertThat(varied).extracting(options -> options.faults().size()).contains(2, 12, Fault.values().length);
+        assertThat(OPTIONS.variedBy(1)).isEqualTo(varied.get(0));
+    }
+
+    @Test
     void readingTheTraceDoesNotChangeTheRun() {
         List<String> lines = new ArrayList<>();
         SimulationResult read = Simulator.run(7, OPTIONS.withTailLines(10), lines::add);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -84,6 +85,13 @@ public final class SimulateCommand implements Callable<Integer> {
                             + "Each seed and model gets a file.")
     private Path histories;
 
+    @Option(
+            names = "--vary",
+            description =
+                    "Let each seed also choose how long the faults last (5 to 160 s instead of 25), the number of nodes "
+                            + "(1 to 7), and a narrower mix of faults. To replay such a seed, pass --vary again.")
+    private boolean vary;
+
     @Override
     public Integer call() throws InterruptedException {
         checkApart();
@@ -121,7 +129,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int replay(long seed, Optional<HistoryExport> export) {
         PrintWriter out = spec.commandLine().getOut();
-        SimulationResult result = Simulator.replay(seed, SimulationOptions.defaults(), out::println);
+        SimulationOptions options = SimulationOptions.defaults();
+        SimulationResult result = Simulator.replay(seed, vary ? options.variedBy(seed) : options, out::println);
         export.ifPresent(writer -> {
             tellHowToJudge(writer.write(result), out);
             writer.check();
@@ -148,13 +157,7 @@ public final class SimulateCommand implements Callable<Integer> {
     private int runSeeds(Optional<HistoryExport> export) throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Terminal terminal = Terminal.ofStandardError();
-        SeedSeries series = SeedSeries.begin(
-                SimulationOptions.defaults(),
-                from,
-                mostSeeds(),
-                Optional.ofNullable(minutes).map(Duration::ofMinutes),
-                Runtime.getRuntime().availableProcessors(),
-                result -> export.ifPresent(writer -> writer.write(result)));
+        SeedSeries series = begin(result -> export.ifPresent(writer -> writer.write(result)));
         AtomicReference<Signals.Signal> signal = new AtomicReference<>();
         try (Signals signals = Signals.handle(came -> {
             signal.set(came);
@@ -169,10 +172,19 @@ public final class SimulateCommand implements Callable<Integer> {
         SeedSeries.Progress end = series.progress();
         summarize(end, whyEarly(end, signal.get()), out);
         if (end.failure().isPresent()) {
-            throw broken(end.failure().get(), export, out);
+            throw broken(end.failure().get(), vary, export, out);
         }
         export.ifPresent(HistoryExport::check);
         return signal.get() == null ? ExitCode.OK.code() : signal.get().exitCode();
+    }
+
+    private SeedSeries begin(Consumer<SimulationResult> listener) {
+        SimulationOptions options = SimulationOptions.defaults();
+        Optional<Duration> longest = Optional.ofNullable(minutes).map(Duration::ofMinutes);
+        int threads = Runtime.getRuntime().availableProcessors();
+        return vary
+                ? SeedSeries.beginVaried(options, from, mostSeeds(), longest, threads, listener)
+                : SeedSeries.begin(options, from, mostSeeds(), longest, threads, listener);
     }
 
     private long mostSeeds() {
@@ -187,14 +199,15 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /** Prints the events before a failure, the rule that was broken, and the command that repeats the run. */
-    static CommandFailure broken(SimulationResult failure, Optional<HistoryExport> export, PrintWriter out) {
+    static CommandFailure broken(
+            SimulationResult failure, boolean varied, Optional<HistoryExport> export, PrintWriter out) {
         out.println();
         out.println("The last events of seed " + failure.seed() + ":");
         failure.tail().forEach(out::println);
         export.ifPresent(writer -> tellHowToJudge(writer.write(failure), out));
         return new CommandFailure(
                 ExitCode.INVARIANT_BROKEN,
-                whatBroke(failure) + ". To see all events, run: balsa simulate --replay " + failure.seed());
+                whatBroke(failure) + ". To see all events, run: " + SeedSeries.replayCommand(failure.seed(), varied));
     }
 
     private static String whatBroke(SimulationResult result) {

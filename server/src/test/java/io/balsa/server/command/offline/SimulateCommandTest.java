@@ -6,6 +6,7 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.simulation.Fault;
+import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.Violation;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class SimulateCommandTest {
                 Map.of(),
                 List.of("    0.000012 n1   leads term 3", "    0.000017 n2   leads term 3"));
         StringWriter printed = new StringWriter();
-        CommandFailure told = SimulateCommand.broken(failure, Optional.empty(), new PrintWriter(printed, true));
+        CommandFailure told = SimulateCommand.broken(failure, false, Optional.empty(), new PrintWriter(printed, true));
         assertThat(printed.toString().lines())
                 .containsExactly(
                         "",
@@ -67,6 +68,25 @@ class SimulateCommandTest {
         assertThat(told)
                 .hasMessage("seed 1234 broke election-safety: n1 and n2 both lead term 3."
                         + " To see all events, run: balsa simulate --replay 1234");
+        assertThat(SimulateCommand.broken(failure, true, Optional.empty(), new PrintWriter(printed, true)))
+                .hasMessageEndingWith("run: balsa simulate --vary --replay 1234");
+    }
+
+    @Test
+    void aVariedSeedReplaysAsItRanInItsSeries() {
+        Path series = directory.resolve("series");
+        Path replay = directory.resolve("replay");
+        SimulationOptions options = SimulationOptions.defaults().variedBy(7);
+        assertThat(options.chaos()).isNotEqualTo(SimulationOptions.defaults().chaos());
+        Cli.run("simulate", "--vary", "--seeds", "1", "--from", "7", "--histories", series.toString())
+                .succeeded();
+        Cli.Result result = Cli.run("simulate", "--vary", "--replay", "7", "--histories", replay.toString());
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out())
+                .contains(
+                        "seed 7: " + options.nodes() + " servers",
+                        "for " + options.chaos().toSeconds() + " s, a fault");
+        assertThat(replay.resolve("seed-7-kv.jsonl")).hasSameTextualContentAs(series.resolve("seed-7-kv.jsonl"));
     }
 
     @Test

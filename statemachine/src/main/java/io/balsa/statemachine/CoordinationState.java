@@ -106,7 +106,10 @@ final class CoordinationState {
                 locksAndBarriers,
                 counters.heapBytes(),
                 services.heapBytes(),
-                keyValues.table().history().heapBytes());
+                keyValues.table().history().heapBytes(),
+                keyValues.heapBytes(),
+                sessions.heapBytes() - sessions.heapBytesWithoutResults(),
+                groupTransactions.heapBytes());
     }
 
     ReplicatedClock clock() {

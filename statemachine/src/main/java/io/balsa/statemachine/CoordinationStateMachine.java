@@ -42,7 +42,9 @@ public final class CoordinationStateMachine implements StateMachine {
     private CommandExecutor commands;
     private QueryExecutor queries;
     private volatile HeapUse heapUse;
-    private volatile boolean usesTransactionFormat;
+    private volatile LargeValues largeValues;
+    private volatile long appliedTerm;
+    private volatile int usedFormat;
     private volatile AccessRules accessRules = AccessRules.OPEN;
     private volatile Consumer<AccessRules> accessListener = rules -> {};
     private volatile LongSupplier idleMillis = () -> 0;
@@ -74,7 +76,8 @@ public final class CoordinationStateMachine implements StateMachine {
         commands = new CommandExecutor(limits, newState);
         queries = new QueryExecutor(limits, newState);
         heapUse = newState.heapUse();
-        usesTransactionFormat = newState.usedFormat() >= FormatVersions.WITH_TRANSACTIONS;
+        largeValues = newState.keyValues().table().largeValues();
+        usedFormat = newState.usedFormat();
         story.ifPresent(listener -> listener.begin(newState));
     }
 
@@ -92,8 +95,11 @@ public final class CoordinationStateMachine implements StateMachine {
         if (!present.equals(heapUse)) {
             heapUse = present;
         }
-        if (!usesTransactionFormat && state.usedFormat() >= FormatVersions.WITH_TRANSACTIONS) {
-            usesTransactionFormat = true;
+        if (appliedTerm != entry.term()) {
+            appliedTerm = entry.term();
+        }
+        if (usedFormat != state.usedFormat()) {
+            usedFormat = state.usedFormat();
         }
         publishAccess();
         return result;
@@ -195,12 +201,27 @@ public final class CoordinationStateMachine implements StateMachine {
         return heapUse;
     }
 
+    /** An upper bound of the bytes of a key's value, also after prepared transactions commit. Callable from any thread. */
+    public int maxValueBytesOf(String key) {
+        return largeValues.maxBytesOf(key);
+    }
+
+    /** The term of the last entry that was applied; 0 before the first one. Callable from any thread. */
+    public long appliedTerm() {
+        return appliedTerm;
+    }
+
     /**
      * Whether all members knew the format of transactions when the last entry was applied, so that the state has what it adds. Callable from any
      * thread.
      */
     public boolean usesTransactionFormat() {
-        return usesTransactionFormat;
+        return usedFormat >= FormatVersions.WITH_TRANSACTIONS;
+    }
+
+    /** The newest command format that the applied entries have used; 0 while every released version knows them all. Callable from any thread. */
+    public int usedFormat() {
+        return usedFormat;
     }
 
     /** The rights of the users after the last entry that was applied. Callable from any thread. */

@@ -1,5 +1,7 @@
 package io.balsa.statemachine;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.raft.core.Invariant;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +15,7 @@ import java.util.TreeMap;
  * is stored, not only the highest number.
  */
 final class DuplicateTable {
-    private final Map<Long, byte[]> results = new HashMap<>();
+    private final Map<Long, ByteString> results = new HashMap<>();
     private final ByteBudget budget;
     private long acknowledged;
     private long bytes;
@@ -31,7 +33,7 @@ final class DuplicateTable {
         long newlyAcknowledged = sequence - acknowledged;
         if (newlyAcknowledged <= results.size()) {
             for (long number = acknowledged + 1; number <= sequence; number++) {
-                byte[] result = results.remove(number);
+                ByteString result = results.remove(number);
                 if (result != null) {
                     forget(result);
                 }
@@ -54,9 +56,9 @@ final class DuplicateTable {
         results.clear();
     }
 
-    private void forget(byte[] result) {
-        bytes -= result.length;
-        budget.giveBack(result.length);
+    private void forget(ByteString result) {
+        bytes -= result.size();
+        budget.giveBack(result.size());
     }
 
     /** The highest sequence number whose result, and all earlier ones, the client has. */
@@ -66,7 +68,8 @@ final class DuplicateTable {
 
     /** The stored result of this command, or null. */
     byte[] resultOf(long sequence) {
-        return results.get(sequence);
+        ByteString result = results.get(sequence);
+        return result == null ? null : result.toByteArray();
     }
 
     /** The bytes of all stored results. */
@@ -81,13 +84,14 @@ final class DuplicateTable {
 
     /** @param result not copied: the caller must not modify it any more */
     void remember(long sequence, byte[] result) {
-        Invariant.check(results.put(sequence, result) == null, "a command has one result");
+        ByteString stored = ValuePieces.of(UnsafeByteOperations.unsafeWrap(result));
+        Invariant.check(results.put(sequence, stored) == null, "a command has one result");
         bytes += result.length;
         budget.use(result.length);
     }
 
     /** The stored results, by sequence number. */
-    Iterable<Map.Entry<Long, byte[]>> entries() {
+    Iterable<Map.Entry<Long, ByteString>> entries() {
         return new TreeMap<>(results).entrySet();
     }
 

@@ -10,5 +10,23 @@ package io.balsa.statemachine;
  * @param counters of it, counters and latches
  * @param services of it, the registered instances
  * @param history earlier values of keys, which this server stores for reads and watches. It has a limit of its own, so it refuses no command
+ * @param keys of the state, keys and their values
+ * @param results of the state, the results that are stored until their clients acknowledge them
+ * @param prepared of the state, unfinished transactions over several groups
  */
-public record HeapUse(long all, long sessions, long locks, long counters, long services, long history) {}
+public record HeapUse(
+        long all,
+        long sessions,
+        long locks,
+        long counters,
+        long services,
+        long history,
+        long keys,
+        long results,
+        long prepared) {
+
+    /** An estimate that does not show keys, results and prepared transactions separately. */
+    public HeapUse(long all, long sessions, long locks, long counters, long services, long history) {
+        this(all, sessions, locks, counters, services, history, 0, 0, 0);
+    }
+}

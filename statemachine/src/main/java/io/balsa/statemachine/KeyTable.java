@@ -19,6 +19,7 @@ final class KeyTable {
     private final NavigableMap<byte[], KeyValue> values = new TreeMap<>(Arrays::compareUnsigned);
     private final NavigableMap<byte[], KeyDeletion> deletions = new TreeMap<>(Arrays::compareUnsigned);
     private final KeyHistory history;
+    private final LargeValues largeValues = new LargeValues();
 
     /** The bytes of all keys and values. */
     private long bytes;
@@ -44,16 +45,24 @@ final class KeyTable {
         if (before instanceof KeyDeletion) {
             deletions.remove(value.key());
         }
-        bytes += value.size() - (before instanceof KeyValue replaced ? replaced.size() : 0);
+        count(value, 1);
+        if (before instanceof KeyValue replaced) {
+            count(replaced, -1);
+        }
         values.put(value.key(), value);
         remember(value);
     }
 
     /** Deletes a key that has a value. */
     void add(KeyDeletion deletion) {
-        bytes -= values.remove(deletion.key()).size();
+        count(values.remove(deletion.key()), -1);
         deletions.put(deletion.key(), deletion);
         remember(deletion);
+    }
+
+    private void count(KeyValue value, int sign) {
+        bytes += sign * value.size();
+        largeValues.count(value.key(), value.value().size(), sign);
     }
 
     private void remember(KeyChange change) {
@@ -66,7 +75,7 @@ final class KeyTable {
      * @return whether the key is new
      */
     boolean restore(KeyValue value) {
-        bytes += value.size();
+        count(value, 1);
         return values.put(value.key(), value) == null;
     }
 
@@ -131,6 +140,10 @@ final class KeyTable {
 
     KeyHistory history() {
         return history;
+    }
+
+    LargeValues largeValues() {
+        return largeValues;
     }
 
     /** The number of keys. */

@@ -40,8 +40,9 @@ final class PartEffects {
         for (Put put : puts(part)) {
             KeyValue present = state.keyValues().find(put.getKey());
             keys += present == null ? 1 : 0;
-            bytes += KeyValueStore.bytesOf(put.getKey()).length
-                    + (long) put.getValue().size();
+            byte[] key = KeyValueStore.bytesOf(put.getKey());
+            bytes += key.length + (long) put.getValue().size();
+            state.keyValues().table().largeValues().count(key, put.getValue().size(), sign);
         }
         state.keyValues().reserve(sign * keys, sign * bytes);
         int counters = 0;

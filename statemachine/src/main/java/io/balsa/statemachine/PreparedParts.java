@@ -21,6 +21,9 @@ final class PreparedParts {
     /** The heap of a part without its bytes, and without its names. */
     private static final int PART_HEAP_BYTES = 600;
 
+    /** The heap of a condition or action with its lock, without its bytes. It is more than the key that it may add at the commit. */
+    private static final int STEP_HEAP_BYTES = 400;
+
     /** What a part takes for each of its bytes: the message, and its locks. */
     private static final int HEAP_PER_BYTE = 3;
 
@@ -34,6 +37,11 @@ final class PreparedParts {
         TransactionId id() {
             return command.getId();
         }
+
+        /** The number of conditions and actions. */
+        int steps() {
+            return command.getPart().getConditionsCount() + command.getPart().getThenCount();
+        }
     }
 
     private final ParkedReads parkedReads;
@@ -43,6 +51,7 @@ final class PreparedParts {
     private final PartLocks<String> keys = new PartLocks<>();
     private final PartLocks<CounterKey> counters = new PartLocks<>();
     private long bytes;
+    private long steps;
 
     PreparedParts(ParkedReads parkedReads) {
         this.parkedReads = parkedReads;
@@ -51,6 +60,7 @@ final class PreparedParts {
     void add(Part part) {
         Invariant.check(parts.put(part.id(), part) == null, "a part is prepared once");
         bytes += part.command().getSerializedSize();
+        steps += part.steps();
         Names names = Names.of(part);
         names.keys.forEach(keys::lock);
         names.counters.forEach(counters::lock);
@@ -60,6 +70,7 @@ final class PreparedParts {
     void remove(Part part) {
         Invariant.check(parts.remove(part.id(), part), "a part is finished once");
         bytes -= part.command().getSerializedSize();
+        steps -= part.steps();
         Names names = Names.of(part);
         names.keys.forEach((key, isWritten) -> {
             keys.unlock(key, isWritten);
@@ -91,7 +102,7 @@ final class PreparedParts {
     }
 
     long heapBytes() {
-        return (long) parts.size() * PART_HEAP_BYTES + bytes * HEAP_PER_BYTE;
+        return (long) parts.size() * PART_HEAP_BYTES + steps * STEP_HEAP_BYTES + bytes * HEAP_PER_BYTE;
     }
 
     // ---- what the locks hold up ------------------------------------------------------------------------------------

@@ -22,7 +22,7 @@ final class SessionTable {
     private static final int SESSION_HEAP_BYTES = 400;
 
     /** The heap of a result without its bytes. */
-    private static final int RESULT_HEAP_BYTES = 90;
+    private static final int RESULT_HEAP_BYTES = 114;
 
     private final StateMachineLimits limits;
     private final Checks checks;

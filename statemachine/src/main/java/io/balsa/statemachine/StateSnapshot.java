@@ -1,6 +1,6 @@
 package io.balsa.statemachine;
 
-import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.ByteString;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.proto.RegisteredService;
 import io.balsa.statemachine.proto.ServiceEvent;
@@ -149,11 +149,10 @@ final class StateSnapshot implements StateMachine.Snapshot {
                 .setOwner(session.owner())
                 .setAcknowledged(session.results().acknowledged())
                 .setUndoneThrough(session.undoneThrough());
-        for (Map.Entry<Long, byte[]> result : session.results().entries()) {
+        for (Map.Entry<Long, ByteString> result : session.results().entries()) {
             // Results are never modified, so they are shared. Copying them would delay the next commands.
-            copy.addResults(SnapshotResult.newBuilder()
-                    .setSequence(result.getKey())
-                    .setResult(UnsafeByteOperations.unsafeWrap(result.getValue())));
+            copy.addResults(
+                    SnapshotResult.newBuilder().setSequence(result.getKey()).setResult(result.getValue()));
         }
         return SnapshotRecord.newBuilder().setSession(copy).build();
     }

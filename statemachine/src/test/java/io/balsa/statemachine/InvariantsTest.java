@@ -2,6 +2,7 @@ package io.balsa.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.LockMode;
@@ -148,9 +149,9 @@ class InvariantsTest {
         long bytes = 0;
         for (LiveSession session : sessions.all()) {
             assertThat((long) session.results().size()).isLessThanOrEqualTo(limits.of(StateLimit.SESSION_RESULTS));
-            for (Map.Entry<Long, byte[]> result : session.results().entries()) {
+            for (Map.Entry<Long, ByteString> result : session.results().entries()) {
                 assertThat(result.getKey()).isGreaterThan(session.results().acknowledged());
-                bytes += result.getValue().length;
+                bytes += result.getValue().size();
             }
         }
         assertThat(sessions.resultBudget().usedBytes()).isEqualTo(bytes);

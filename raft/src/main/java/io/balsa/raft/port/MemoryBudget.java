@@ -63,11 +63,11 @@ public final class MemoryBudget {
     public MemoryBudget(long heapBytes, long directBytes, long stateBytes) {
         this.heapBytes = heapBytes;
         checkStateBytes(heapBytes, stateBytes);
-        // Half of the heap for the state leaves the others half of their usual size.
-        long base = heapBytes - 3 * Math.max(0, stateBytes - defaultStateBytes(heapBytes));
+        // Half of the heap for the state leaves the others a third of their usual size.
+        long base = heapBytes - 4 * Math.max(0, stateBytes - defaultStateBytes(heapBytes));
         long network = Math.min(base / 16, directBytes / 8);
         add(Use.STATE, stateBytes);
-        add(Use.RESERVE, stateBytes / 8 * 3);
+        add(Use.RESERVE, reserveBytes(stateBytes));
         add(Use.HISTORY, stateBytes / 16);
         add(Use.MAPS, Math.min(stateBytes, heapBytes / 5));
         add(Use.SNAPSHOTS, Math.max(MIN_TRANSFER_BYTES, base / 32));
@@ -90,6 +90,11 @@ public final class MemoryBudget {
     /** The default limit of the replicated state in bytes: a third of the heap. */
     public static long defaultStateBytes(long heapBytes) {
         return Math.max(MIN_STATE_BYTES, heapBytes / 3);
+    }
+
+    /** How far a state may exceed its limit, in bytes: see {@link Use#RESERVE}. */
+    public static long reserveBytes(long stateBytes) {
+        return stateBytes / 16 * 7;
     }
 
     /**

@@ -1,46 +1,71 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.FailureCounts;
+import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.port.RaftService;
+import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.Demand;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * All client requests of a node pass here before they reach Raft; those of the network come from its client port. This class refuses two kinds of commands before they reach the log: commands in a
- * format that this server or another member does not know, since they would halt that server, and commands that the heap has
- * no room for.
+ * All client requests of a node pass here before they reach Raft. This class rejects two kinds of commands before they reach the log: commands
+ * in a format that this server or another member does not know, since they would halt that server, and commands that the heap has no capacity for.
+ *
+ * <p>Public for the simulator; applications use {@link CoordinationNode}. Thread-safe.
  */
-final class CommandGate implements PartsService {
+public final class CommandGate implements PartsService {
     private final RaftService service;
     private final StateSizeLimit room;
-    private final MemberFormats formats;
+    private final MemberFormats formats = new MemberFormats();
     private final FormatUse formatUse;
     private final UnaryOperator<NodeStatus> completion;
     private final FailureCounts refusals = new FailureCounts();
+    private final RaftService admitted = this::proposeAdmitted;
+    private final Function<ClientResponse, CompletableFuture<ClientResponse>> rejected = this::refused;
 
     /**
-     * @param isTransactionFormatUsed whether the state on this server has used the format of transactions
-     * @param completion adds to the status of this server what Raft does not know
+     * Puts a gate before a node.
+     *
+     * @param service the node, which applies its log to the state machine
+     * @param memory its budget
+     * @param completion adds to the status of this server what neither Raft nor the gate knows
      */
-    CommandGate(
+    public CommandGate(
+            NodeId id,
             RaftService service,
-            StateSizeLimit room,
-            MemberFormats formats,
-            BooleanSupplier isTransactionFormatUsed,
+            CoordinationStateMachine stateMachine,
+            MemoryBudget memory,
             UnaryOperator<NodeStatus> completion) {
         this.service = service;
-        this.room = room;
-        this.formats = formats;
+        this.room = new StateSizeLimit(
+                id,
+                memory.share(MemoryBudget.Use.STATE).limitBytes(),
+                stateMachine,
+                memory.share(MemoryBudget.Use.MAPS)::usedBytes);
         this.completion = completion;
-        this.formatUse = new FormatUse(service, formats, isTransactionFormatUsed);
+        this.formatUse = new FormatUse(service, formats, stateMachine::usesTransactionFormat);
+    }
+
+    /** Called when the node has started. From then on the formats and limits of the other members count too. */
+    public void join(RaftNode node, PeerDirectory peers) {
+        room.join(node, peers);
+        formats.join(node::status, peers);
+    }
+
+    /** Adds to the status of this server what Raft does not know. */
+    NodeStatus complete(NodeStatus status) {
+        return completion.apply(status.withStateSize(room.size()));
     }
 
     @Override
@@ -76,14 +101,12 @@ final class CommandGate implements PartsService {
                 return refused(notForAll.get());
             }
         }
-        Optional<ClientResponse> noRoom = room.refusalOf(propose.command());
-        if (noRoom.isPresent()) {
-            return refused(noRoom.get());
-        }
+        return room.admit(propose, admitted, rejected);
+    }
+
+    private CompletableFuture<ClientResponse> proposeAdmitted(ClientRequest propose) {
         formatUse.beforeCommand();
-        CompletableFuture<ClientResponse> answer = service.submit(propose);
-        room.count(propose.command(), answer);
-        return answer;
+        return service.submit(propose);
     }
 
     private CompletableFuture<ClientResponse> refused(ClientResponse response) {
@@ -98,7 +121,7 @@ final class CommandGate implements PartsService {
 
     private ClientResponse completed(ClientResponse response) {
         return response instanceof ClientResponse.Status status
-                ? new ClientResponse.Status(completion.apply(status.status()))
+                ? new ClientResponse.Status(complete(status.status()))
                 : response;
     }
 }

@@ -18,7 +18,6 @@ import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemoryBudget;
-import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
@@ -26,7 +25,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,12 +68,9 @@ final class NodeAssembly {
         memory.share(MemoryBudget.Use.HISTORY)
                 .measure(() -> stateMachine.heapUse().history());
         description.story.ifPresent(stateMachine::tell);
-        StateSizeLimit room = new StateSizeLimit(id, description.maxStateBytes, stateMachine::heapUse);
-        MemberFormats formats = new MemberFormats();
-        UnaryOperator<NodeStatus> completion = status -> status.withStateSize(room.size())
-                .withMemory(MemoryReport.of(memory, stateMachine.heapUse()))
-                .withCertificate(lifeOfCertificate(tls));
-        CommandGate commands = new CommandGate(service, room, formats, stateMachine::usesTransactionFormat, completion);
+        CommandGate commands = new CommandGate(id, service, stateMachine, memory, status -> status.withMemory(
+                        MemoryReport.of(memory, stateMachine.heapUse()))
+                .withCertificate(lifeOfCertificate(tls)));
         RaftService forClients = description.clientService.apply(commands);
         KnownRules rules = new KnownRules(commands, settings.dataDirectory());
         stateMachine.onAccessChange(rules::changed);
@@ -109,8 +104,7 @@ final class NodeAssembly {
                 .clientAddress(clientAddress)
                 .options(options));
         stateMachine.measureIdle(() -> node.idle().toMillis());
-        room.join(node, transport);
-        formats.join(node::status, transport);
+        commands.join(node, transport);
         if (description.restoringLostMembers) {
             parts.keep(
                     "restoring of lost members",
@@ -126,7 +120,7 @@ final class NodeAssembly {
                 node,
                 sessions,
                 gate,
-                completion,
+                commands::complete,
                 description.memberMessages.apply(transport.memberMessages()),
                 commands.refusals(),
                 tls.context(),

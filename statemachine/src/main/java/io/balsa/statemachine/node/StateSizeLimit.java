@@ -4,9 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.PeerDirectory;
+import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.StateSize;
+import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.HeapUse;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Command;
@@ -16,22 +20,23 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 
 /**
- * Refuses commands that would add to the replicated state when the state has reached its limit.
+ * Rejects commands that would take the replicated state beyond its share of the memory budget.
  *
- * <p>The leader decides before the command is in the log. Heaps differ between servers, but all servers must execute the
- * same log. The smallest limit of all voters counts. Some commands may exceed it:
+ * <p>The leader decides before a command is in the log, since all servers must execute the same log. It counts the {@link CommandCost} of each
+ * command until that is applied, so no prefix of the log takes more memory than was admitted. The smallest limit of all voters counts. Some
+ * commands may exceed it, into the reserve:
  *
  * <ul>
- *   <li>Commands that free memory, and renewals, are never refused.
+ *   <li>Commands that free memory, and renewals, are not rejected.
  *   <li>Sessions, locks with elections and barriers, counters with latches, and services have a reserve each. While one of them
- *       takes less than its reserve, it is not refused, whatever has filled the rest.
+ *       takes less than its reserve, it is not rejected, whatever has filled the rest. Stored results have one too: see {@link ResultLimit}.
  *   <li>A transaction counts as each of its actions.
  *   <li>Beyond these reserves, small commands exceed the limit a little, services more, and new sessions most.
  * </ul>
@@ -39,11 +44,8 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 final class StateSizeLimit {
-    /** The smallest limit that a server may have. A smaller state needs no further check. */
-    static final long MIN_BYTES = 1 << 20;
-
-    /** Larger commands count from their proposal on, not only when they are applied. */
-    private static final int SMALL_BYTES = 4 << 10;
+    /** The size up to which a command or result is small. */
+    static final int SMALL_BYTES = 4 << 10;
 
     /** Each reserve is 1/16 of the limit. */
     private static final int SHARE_OF_RESERVE = 16;
@@ -59,8 +61,11 @@ final class StateSizeLimit {
 
     private final NodeId self;
     private final long ownMaxBytes;
-    private final Supplier<HeapUse> state;
-    private final AtomicLong bytesUnderWay = new AtomicLong();
+    private final CoordinationStateMachine state;
+    private final LongSupplier mapBytes;
+    private final InFlightCosts inFlight = new InFlightCosts();
+    private final ResultLimit results = new ResultLimit();
+    private final ToIntFunction<String> maxValueBytes;
     private volatile Optional<Group> group = Optional.empty();
 
     private record Group(RaftNode node, PeerDirectory peers) {}
@@ -69,12 +74,15 @@ final class StateSizeLimit {
 
     /**
      * @param ownMaxBytes the limit of the state on this server
-     * @param state gives the present size of the state
+     * @param mapBytes gives the size of the maps of the AP side, which count as state
      */
-    StateSizeLimit(NodeId self, long ownMaxBytes, Supplier<HeapUse> state) {
+    StateSizeLimit(NodeId self, long ownMaxBytes, CoordinationStateMachine state, LongSupplier mapBytes) {
         this.self = self;
         this.ownMaxBytes = ownMaxBytes;
         this.state = state;
+        this.mapBytes = mapBytes;
+        // In this order, so that a value that is applied meanwhile is not missed.
+        maxValueBytes = key -> Math.max(inFlight.maxValueBytes(), state.maxValueBytesOf(key));
     }
 
     /** Called when the node has started. From then on the limits of the other voters count too. */
@@ -84,51 +92,98 @@ final class StateSizeLimit {
 
     /** The size of the state on this server. */
     StateSize size() {
-        return new StateSize(state.get().all(), ownMaxBytes);
+        return new StateSize(state.heapUse().all(), ownMaxBytes);
     }
 
     /**
-     * The refusal of a command; empty if there is room, or if this server is not the leader. It is {@link
-     * ClientResponse.Busy} if there may be room after the commands that are under way.
+     * Proposes a command if there is capacity for it. Otherwise the response is {@link ClientResponse.Busy} if a retry can succeed, and {@link
+     * ClientResponse.NoRoom} if something must be deleted first. A server that is not the leader rejects nothing here.
+     *
+     * @param rejected makes the future of a rejection
      */
-    Optional<ClientResponse> refusalOf(byte[] command) {
-        HeapUse use = state.get();
-        long bytes = use.all() + command.length;
-        long bytesSoon = bytes + bytesUnderWay.get();
-        if (bytesSoon <= MIN_BYTES) {
-            return Optional.empty();
+    CompletableFuture<ClientResponse> admit(
+            ClientRequest.Propose propose,
+            RaftService leader,
+            Function<ClientResponse, CompletableFuture<ClientResponse>> rejected) {
+        int commandBytes = propose.command().length;
+        CommandCost cost = CommandCost.of(propose.command(), maxValueBytes);
+        // Counted first, so that concurrent commands see each other.
+        inFlight.add(cost, commandBytes);
+        Optional<ClientResponse> rejection = rejectionOf(propose.command(), cost);
+        if (rejection.isPresent() && isLeader()) {
+            inFlight.remove(cost, commandBytes);
+            return rejected.apply(rejection.get());
         }
+        CompletableFuture<ClientResponse> response = leader.submit(propose);
+        CompletableFuture<?> unused = response.whenComplete((result, failure) -> inFlight.remove(cost, commandBytes));
+        return response;
+    }
+
+    private Optional<ClientResponse> rejectionOf(byte[] command, CommandCost cost) {
+        // Read before the state, so that a command that is applied meanwhile counts twice rather than not at all.
+        long pendingState = inFlight.stateBytes();
+        long pendingResults = inFlight.resultBytes();
+        HeapUse use = state.heapUse();
         Limit limit = smallestLimit();
+        long resultReserve = ResultLimit.reserveBytes(limit.bytes());
+        long resultsSoon = use.results() + pendingResults;
+        if (!results.admits(cost, resultsSoon, resultReserve)) {
+            return busy("the results that clients have not acknowledged fill the " + mebibytes(resultReserve)
+                    + " MiB that node " + limit.node() + " has for them");
+        }
+        // The entries of earlier leaders were admitted against the same capacity, and are counted nowhere here.
+        if (pendingState + pendingResults - cost.stateBytes() - cost.resultBytes() > limit.bytes() / SHARE_OF_RESERVE
+                && isCatchingUp()) {
+            return Optional.of(new ClientResponse.Busy("the new leader is still applying earlier entries"));
+        }
+        long lasting = use.all() - use.results() + mapBytes.getAsLong();
+        long bytesSoon = lasting + pendingState + Math.max(0, resultsSoon - resultReserve);
         if (bytesSoon <= limit.bytes()) {
             return Optional.empty();
         }
-        OptionalLong excess = operationsIn(command).stream()
-                .filter(operation -> !isWithinItsReserve(operation, command.length, use, limit.bytes()))
-                .mapToLong(operation -> excessOf(operation, command.length, limit.bytes()))
-                .min();
-        if (excess.isEmpty() || bytesSoon - limit.bytes() <= excess.getAsLong() || !isLeader()) {
-            return Optional.empty();
+        Set<Command.OperationCase> operations = operationsIn(command);
+        boolean isSmall = command.length <= SMALL_BYTES && cost.stateBytes() <= limit.bytes() / SHARE_OF_RESERVE;
+        if (lasting + cost.stateBytes() - limit.bytes()
+                > allowedExcess(operations, isSmall, cost.stateBytes(), use, limit.bytes())) {
+            return Optional.of(new ClientResponse.NoRoom(full(lasting, limit)));
         }
-        return Optional.of(
-                bytes - limit.bytes() <= excess.getAsLong()
-                        ? new ClientResponse.Busy()
-                        : new ClientResponse.NoRoom(full(use, limit)));
+        // Each command leaves a result. Once these have taken all reserves, only commands that free them pass.
+        boolean isFloodOfResults = use.results() > resultReserve
+                && use.all() > limit.bytes() + MemoryBudget.reserveBytes(limit.bytes())
+                && !cost.acknowledgesAll();
+        return isFloodOfResults
+                        || bytesSoon - limit.bytes()
+                                > allowedExcess(operations, isSmall, pendingState, use, limit.bytes())
+                ? busy("the commands in flight and their results would fill the " + mebibytes(limit.bytes())
+                        + " MiB that node " + limit.node() + " has for the replicated state")
+                : Optional.empty();
     }
 
-    private static String full(HeapUse use, Limit limit) {
-        return "the replicated state is full: it takes " + mebibytes(use.all()) + " of the "
+    /** How far a command with these operations may exceed the limit, if the state grows by so many bytes. */
+    private static long allowedExcess(
+            Set<Command.OperationCase> operations, boolean isSmall, long addedBytes, HeapUse use, long limitBytes) {
+        return operations.stream()
+                .filter(operation -> !isWithinItsReserve(operation, addedBytes, use, limitBytes))
+                .mapToLong(operation -> excessOf(operation, isSmall, limitBytes))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Optional<ClientResponse> busy(String cause) {
+        return Optional.of(
+                new ClientResponse.Busy(cause + "; a retry can succeed, and a larger heap (-Xmx) raises the limit"));
+    }
+
+    private static String full(long bytes, Limit limit) {
+        return "the replicated state is full: it takes " + mebibytes(bytes) + " of the "
                 + mebibytes(limit.bytes()) + " MiB that node " + limit.node()
                 + " has for it; delete keys or service instances, or restart that node with a larger heap (-Xmx) or a"
                 + " higher state.max_bytes";
     }
 
-    /** Counts a large command until it is answered. Then it is part of the state. */
-    void count(byte[] command, CompletableFuture<ClientResponse> answer) {
-        if (command.length > SMALL_BYTES) {
-            bytesUnderWay.addAndGet(command.length);
-            CompletableFuture<?> unused =
-                    answer.whenComplete((response, failure) -> bytesUnderWay.addAndGet(-command.length));
-        }
+    private boolean isCatchingUp() {
+        return group.isPresent()
+                && state.appliedTerm() < group.get().node().status().term();
     }
 
     private Limit smallestLimit() {
@@ -149,7 +204,7 @@ final class StateSizeLimit {
     }
 
     private static boolean isWithinItsReserve(
-            Command.OperationCase operation, int commandBytes, HeapUse use, long limitBytes) {
+            Command.OperationCase operation, long addedBytes, HeapUse use, long limitBytes) {
         long used =
                 switch (operation) {
                     case OPEN_SESSION -> use.sessions();
@@ -159,11 +214,11 @@ final class StateSizeLimit {
                     // Keys have no reserve.
                     default -> limitBytes;
                 };
-        return used + commandBytes <= limitBytes / SHARE_OF_RESERVE;
+        return used + addedBytes <= limitBytes / SHARE_OF_RESERVE;
     }
 
     /** How far a command may exceed the limit. */
-    private static long excessOf(Command.OperationCase operation, int commandBytes, long limitBytes) {
+    private static long excessOf(Command.OperationCase operation, boolean isSmall, long limitBytes) {
         return switch (operation) {
             case KEEP_ALIVE,
                     CLOSE_SESSION,
@@ -184,7 +239,7 @@ final class StateSizeLimit {
                     CHANGE_ACCESS,
                     OPERATION_NOT_SET -> Long.MAX_VALUE;
             case OPEN_SESSION -> limitBytes / SHARE_FOR_SESSIONS;
-            case REGISTER_SERVICE -> commandBytes <= SMALL_BYTES ? limitBytes / SHARE_FOR_SERVICES : 0;
+            case REGISTER_SERVICE -> isSmall ? limitBytes / SHARE_FOR_SERVICES : 0;
             case ACQUIRE_LOCK,
                     ARRIVE_AT_BARRIER,
                     UPDATE_COUNTER,
@@ -193,7 +248,7 @@ final class StateSizeLimit {
                     // These count as what they have.
                     TRANSACT,
                     PREPARE_PART,
-                    COMMIT_PARTS -> commandBytes <= SMALL_BYTES ? limitBytes / SHARE_FOR_SMALL_COMMANDS : 0;
+                    COMMIT_PARTS -> isSmall ? limitBytes / SHARE_FOR_SMALL_COMMANDS : 0;
         };
     }
 

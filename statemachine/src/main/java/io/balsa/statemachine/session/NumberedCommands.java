@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
@@ -31,12 +32,21 @@ final class NumberedCommands {
     /** The longest pause after a refusal. Each refusal doubles the pause. */
     private static final long LONGEST_PAUSE_MILLIS = 5_000;
 
+    /** A larger result is acknowledged soon, not only by the next command: the cluster has little capacity for such results. */
+    private static final int SMALL_RESULT_BYTES = 4 << 10;
+
+    /** The time in which a command of the application may carry that acknowledgement. */
+    private static final long ACKNOWLEDGEMENT_DELAY_MILLIS = 5;
+
     private final ClusterSession session;
     private final RaftClient client;
     private final SessionOptions options;
     private final SessionRuntime runtime;
     private final LongConsumer seen;
     private final CommandWindow window = new CommandWindow();
+    private final AtomicLong lastLargeResult = new AtomicLong();
+    private final AtomicBoolean isAcknowledgementScheduled = new AtomicBoolean();
+    private volatile long sentAcknowledgement;
     /** The commands without an answer that give something back. Compared by identity. */
     private final Set<CompletableFuture<Outcome>> givingBack = ConcurrentHashMap.newKeySet();
 
@@ -213,11 +223,38 @@ final class NumberedCommands {
         }
     }
 
+    /**
+     * Ends a command that was sent.
+     *
+     * @param applied its response, or null
+     */
+    private void leave(long sequence, ClientResponse.Applied applied) {
+        if (applied != null && applied.result().length > SMALL_RESULT_BYTES) {
+            lastLargeResult.accumulateAndGet(sequence, Math::max);
+        }
+        window.leave(sequence);
+        if (owesAcknowledgement() && isAcknowledgementScheduled.compareAndSet(false, true)) {
+            later(ACKNOWLEDGEMENT_DELAY_MILLIS, () -> {
+                isAcknowledgementScheduled.set(false);
+                if (owesAcknowledgement() && !session.isOver()) {
+                    keepAlive();
+                }
+            });
+        }
+    }
+
+    private boolean owesAcknowledgement() {
+        long sent = sentAcknowledgement;
+        return lastLargeResult.get() > sent && window.acknowledged() > sent;
+    }
+
     private byte[] encode(Operation operation, long sequence) {
+        long acknowledged = window.acknowledged();
+        sentAcknowledgement = acknowledged;
         Command.Builder command = Command.newBuilder()
                 .setSession(session.id())
                 .setSequence(sequence)
-                .setAcknowledged(window.acknowledged());
+                .setAcknowledged(acknowledged);
         operation.fill().accept(command);
         return command.setVersion(FormatVersions.neededBy(command)).build().toByteArray();
     }
@@ -254,7 +291,7 @@ final class NumberedCommands {
             call = sent;
             sent.whenComplete((applied, failure) -> {
                 session.dependents().remove(this);
-                window.leave(sequence);
+                leave(sequence, applied);
                 if (failure != null) {
                     if (!Failures.isAnswered(failure)) {
                         session.liveness().unanswered();
@@ -418,7 +455,7 @@ final class NumberedCommands {
 
         private void finish(Runnable completion) {
             session.dependents().remove(this);
-            window.leave(sequence);
+            leave(sequence, null);
             completion.run();
         }
 

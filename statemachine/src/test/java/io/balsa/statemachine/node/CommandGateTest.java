@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
-import io.balsa.statemachine.HeapUse;
 import io.balsa.statemachine.proto.Command;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -16,10 +17,10 @@ class CommandGateTest {
     private static final ClientResponse PASSED = new ClientResponse.Busy();
 
     private final CommandGate gate = new CommandGate(
+            NodeId.of("n1"),
             request -> CompletableFuture.completedFuture(PASSED),
-            new StateSizeLimit(NodeId.of("n1"), StateSizeLimit.MIN_BYTES, () -> new HeapUse(0, 0, 0, 0, 0, 0)),
-            new MemberFormats(),
-            () -> true,
+            new CoordinationStateMachine(),
+            MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES),
             status -> status);
 
     @Test

@@ -1,0 +1,149 @@
+package io.balsa.statemachine.node;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.proto.Action;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.RegisterService;
+import io.balsa.statemachine.proto.Transact;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/**
+ * An upper bound of the heap that a command takes once it is applied. Its own size is none: a few bytes can read a large value, which is
+ * then stored as a result, or create many objects.
+ *
+ * @param stateBytes what it may add to the state, with a small result
+ * @param resultBytes what the values that it reads may add to its result
+ * @param session 0 if it has none
+ * @param sequence its number in the session
+ * @param acknowledged the last number whose result the client has acknowledged
+ */
+record CommandCost(long stateBytes, long resultBytes, long session, long sequence, long acknowledged) {
+    /** The heap of a session, lock, key, counter, arrival, or step of a prepared transaction, with a small result. */
+    private static final int OBJECT_BYTES = 512;
+
+    /** The heap of an entry in the metadata of a service instance. */
+    private static final int METADATA_BYTES = 160;
+
+    private static final int SESSION = Command.SESSION_FIELD_NUMBER << 3;
+    private static final int SEQUENCE = Command.SEQUENCE_FIELD_NUMBER << 3;
+    private static final int ACKNOWLEDGED = Command.ACKNOWLEDGED_FIELD_NUMBER << 3;
+
+    /**
+     * Estimates a command. The frequent ones are not parsed.
+     *
+     * @param maxValueBytes gives an upper bound of the size of a key's value
+     */
+    static CommandCost of(byte[] command, ToIntFunction<String> maxValueBytes) {
+        long stateBytes = OBJECT_BYTES + (long) command.length;
+        long session = 0;
+        long sequence = 0;
+        long acknowledged = 0;
+        boolean isComposite = false;
+        try {
+            CodedInputStream input = CodedInputStream.newInstance(command);
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                switch (tag) {
+                    case SESSION -> session = input.readUInt64();
+                    case SEQUENCE -> sequence = input.readUInt64();
+                    case ACKNOWLEDGED -> acknowledged = input.readUInt64();
+                    default -> {
+                        int field = WireFormat.getTagFieldNumber(tag);
+                        isComposite |= isComposite(field);
+                        stateBytes += field == Command.IN_NEW_SESSION_FIELD_NUMBER ? OBJECT_BYTES : 0;
+                        input.skipField(tag);
+                    }
+                }
+            }
+            long resultBytes = 0;
+            if (isComposite) {
+                Command parsed = Command.parseFrom(command);
+                stateBytes += objectBytesOf(parsed);
+                resultBytes = readBytesOf(parsed, key -> Math.max(command.length, maxValueBytes.applyAsInt(key)));
+            }
+            return new CommandCost(stateBytes, resultBytes, session, sequence, acknowledged);
+        } catch (IOException e) {
+            // The state machine rejects it, which adds nothing.
+            return new CommandCost(0, 0, 0, 0, 0);
+        }
+    }
+
+    private static boolean isComposite(int field) {
+        return switch (field) {
+            case Command.COMPARE_AND_SET_FIELD_NUMBER,
+                    Command.REGISTER_SERVICE_FIELD_NUMBER,
+                    Command.TRANSACT_FIELD_NUMBER,
+                    Command.PREPARE_PART_FIELD_NUMBER,
+                    Command.COMMIT_PARTS_FIELD_NUMBER -> true;
+            default -> false;
+        };
+    }
+
+    /** The transaction in a command; an empty one if it has none. */
+    static Transact transactionOf(Command command) {
+        return switch (command.getOperationCase()) {
+            case PREPARE_PART -> command.getPreparePart().getPart();
+            case COMMIT_PARTS -> command.getCommitParts().getPart();
+            default -> command.getTransact();
+        };
+    }
+
+    private static long objectBytesOf(Command command) {
+        Transact transaction = transactionOf(command);
+        long bytes = Math.max(objectBytesOf(transaction.getThenList()), objectBytesOf(transaction.getOtherwiseList()));
+        return bytes
+                + switch (command.getOperationCase()) {
+                    case REGISTER_SERVICE -> objectBytesOf(command.getRegisterService());
+                    // It stays in the state as a message, with a lock for each name.
+                    case PREPARE_PART ->
+                        (1L + transaction.getConditionsCount()) * OBJECT_BYTES + 2L * command.getSerializedSize();
+                    case COMMIT_PARTS -> (1L + command.getCommitParts().getParticipantsCount()) * OBJECT_BYTES;
+                    default -> 0;
+                };
+    }
+
+    private static long objectBytesOf(List<Action> actions) {
+        long bytes = (long) actions.size() * OBJECT_BYTES;
+        for (Action action : actions) {
+            bytes += action.hasRegisterService() ? objectBytesOf(action.getRegisterService()) : 0;
+        }
+        return bytes;
+    }
+
+    /** An instance is in the registry and in the history of its events. */
+    private static long objectBytesOf(RegisterService register) {
+        return OBJECT_BYTES
+                + register.getSerializedSize()
+                + 2L * register.getInstance().getMetadataCount() * METADATA_BYTES;
+    }
+
+    private static long readBytesOf(Command command, ToIntFunction<String> maxValueBytes) {
+        if (command.hasCompareAndSet()) {
+            // A mismatch returns the current value.
+            return maxValueBytes.applyAsInt(command.getCompareAndSet().getKey());
+        }
+        Transact transaction = transactionOf(command);
+        long bytes = Math.max(
+                readBytesOf(transaction.getThenList(), maxValueBytes),
+                readBytesOf(transaction.getOtherwiseList(), maxValueBytes));
+        return Math.min(bytes, StateLimit.TRANSACTION_BYTES.value());
+    }
+
+    private static long readBytesOf(List<Action> actions, ToIntFunction<String> maxValueBytes) {
+        long bytes = 0;
+        for (Action action : actions) {
+            bytes += action.hasGetKey()
+                    ? maxValueBytes.applyAsInt(action.getGetKey().getKey())
+                    : 0;
+        }
+        return bytes;
+    }
+
+    /** Whether it acknowledges all earlier results of its session, so that its own result replaces them. */
+    boolean acknowledgesAll() {
+        return sequence - acknowledged <= 1;
+    }
+}

@@ -398,6 +398,50 @@
           <version>3.3.1</version>
         </plugin>
         <plugin>
+          <!-- Sets balsa.build.version to VERSION+DATE.COMMIT. The commit comes from git, or from .mvn/commit, which `git archive` fills in.
+               Without either, it is just VERSION. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+          <executions>
+            <execution>
+              <id>build-version</id>
+              <phase>generate-resources</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <exportAntProperties>true</exportAntProperties>
+                <target>
+                  <!-- Names the repository, since unpacked sources may lie inside another one. -->
+                  <exec executable="git" outputproperty="balsa.git" errorproperty="balsa.git.error" resultproperty="balsa.git.result"
+                        failifexecutionfails="false">
+                    <arg value="--git-dir=${project.basedir}/../.git"/>
+                    <arg line="log -1"/>
+                    <arg value="--format=%ci %H"/>
+                  </exec>
+                  <property name="balsa.git" value=""/>
+                  <loadresource property="balsa.commit" quiet="true">
+                    <concat fixlastline="true">
+                      <propertyresource name="balsa.git"/>
+                      <fileset dir="${project.basedir}/.." includes=".mvn/commit"/>
+                    </concat>
+                    <filterchain>
+                      <tokenfilter>
+                        <containsregex pattern="^([0-9-]{10}) .* ([0-9a-f]{8})[0-9a-f]+" replace="+\1.\2"/>
+                      </tokenfilter>
+                      <headfilter lines="1"/>
+                      <striplinebreaks/>
+                    </filterchain>
+                  </loadresource>
+                  <property name="balsa.commit" value=""/>
+                  <property name="balsa.build.version" value="${project.version}${balsa.commit}"/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>

@@ -7,6 +7,8 @@
   <formats>
     <format>tar.gz</format>
   </formats>
+  <!-- Each build gets a directory of its own, so unpacking it never overwrites the jar of a running node. -->
+  <baseDirectory>balsa-${balsa.build.version}</baseDirectory>
   <files>
     <file>
       <source>${project.build.directory}/${project.build.finalName}.jar</source>

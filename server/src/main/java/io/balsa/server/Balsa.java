@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.command.CommonCommands;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.FileDescriptor;
@@ -197,12 +198,10 @@ public final class Balsa {
         err.println("balsa: " + PrintableText.of(String.valueOf(message)));
     }
 
-    /** Knows the version from the jar's manifest. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = Balsa.class.getPackage().getImplementationVersion();
-            return new String[] {"balsa " + (version == null ? "(not run from its jar)" : version)};
+            return new String[] {"balsa " + BalsaVersion.known().orElse("(not built by Maven)")};
         }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -23,7 +24,7 @@ class ArchiveIT {
     private Path directory;
 
     @Test
-    void eachLinkOfItsDocumentsLeadsToAFileInIt() throws Exception {
+    void itsDirectoryNamesTheBuildAndHasEachFileThatItsDocumentsLinkTo() throws Exception {
         Path archive;
         try (DirectoryStream<Path> built =
                 Files.newDirectoryStream(JarProcess.jar().getParent(), "balsa-*.tar.gz")) {
@@ -33,6 +34,12 @@ class ArchiveIT {
                 .inheritIO()
                 .start();
         assertThat(tar.waitFor()).isZero();
+
+        try (Stream<Path> unpacked = Files.list(directory)) {
+            assertThat(unpacked)
+                    .containsExactly(
+                            directory.resolve("balsa-" + BalsaVersion.known().orElseThrow()));
+        }
 
         List<Path> documents;
         try (Stream<Path> files = Files.walk(directory)) {

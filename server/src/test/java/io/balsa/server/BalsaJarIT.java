@@ -3,8 +3,10 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +47,12 @@ class BalsaJarIT {
     void knowsItsVersion() {
         Cli.Result result = JarProcess.run(directory, "--version");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).matches("balsa \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?\\R");
+        assertThat(result.out())
+                .matches("balsa \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?(\\+\\d{4}-\\d\\d-\\d\\d\\.[0-9a-f]{8})?\\R")
+                .contains(BalsaVersion.known().orElseThrow());
+        if (Files.exists(Repository.file(".git"))) {
+            assertThat(result.out()).as("a build from a clone names its commit").contains("+");
+        }
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.balsa.statemachine;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.proto.Answer;
@@ -37,7 +39,7 @@ public final class CoordinationStateMachine implements StateMachine {
     private static final int SHARE_OF_HISTORY = 16;
 
     private final StateMachineLimits limits;
-    private final ParkedReads parkedReads = new ParkedReads();
+    private final ParkedReads parkedReads;
     private CoordinationState state;
     private CommandExecutor commands;
     private QueryExecutor queries;
@@ -60,12 +62,33 @@ public final class CoordinationStateMachine implements StateMachine {
      * @param maxStateBytes the heap that the state may take on this server
      */
     public static CoordinationStateMachine withinHeap(long maxStateBytes) {
-        long historyBytes = Math.min(StateLimit.KEY_CHANGE_BYTES.value(), maxStateBytes / SHARE_OF_HISTORY);
-        return new CoordinationStateMachine(StateMachineLimits.DEFAULT.with(StateLimit.KEY_CHANGE_BYTES, historyBytes));
+        return new CoordinationStateMachine(withHistory(maxStateBytes / SHARE_OF_HISTORY));
+    }
+
+    /** Makes an empty state machine that keeps its history and its parked reads within a budget, and shows its size there. */
+    public static CoordinationStateMachine within(MemoryBudget memory) {
+        MemoryShare state = memory.share(MemoryBudget.Use.STATE);
+        MemoryShare history = memory.share(MemoryBudget.Use.HISTORY);
+        CoordinationStateMachine machine = new CoordinationStateMachine(
+                withHistory(history.limitBytes()), new ParkedReads(memory.share(MemoryBudget.Use.WATCHES)));
+        state.measure(() -> Math.min(machine.heapUse.all(), state.limitBytes()));
+        memory.share(MemoryBudget.Use.RESERVE).measure(() -> Math.max(0, machine.heapUse.all() - state.limitBytes()));
+        history.measure(() -> machine.heapUse.history());
+        return machine;
+    }
+
+    private static StateMachineLimits withHistory(long maxBytes) {
+        return StateMachineLimits.DEFAULT.with(
+                StateLimit.KEY_CHANGE_BYTES, Math.min(StateLimit.KEY_CHANGE_BYTES.value(), maxBytes));
     }
 
     /** For tests and benchmarks: the servers of a cluster must have the same limits. */
     CoordinationStateMachine(StateMachineLimits limits) {
+        this(limits, new ParkedReads());
+    }
+
+    private CoordinationStateMachine(StateMachineLimits limits, ParkedReads parkedReads) {
+        this.parkedReads = parkedReads;
         this.limits = Objects.requireNonNull(limits, "limits");
         use(CoordinationState.empty(limits, parkedReads));
     }
@@ -131,16 +154,17 @@ public final class CoordinationStateMachine implements StateMachine {
             Query parsed = QueryExecutor.parse(query);
             Optional<Answer> answer = queries.answer(parsed);
             if (answer.isEmpty()) {
-                if (!hasRoom()) {
-                    throw Refused.limit(
-                            "there are " + limits.of(StateLimit.PARKED_READS) + " reads waiting on this server");
+                Optional<String> rejection = rejectionOf(parsed);
+                if (rejection.isPresent()) {
+                    throw Refused.limit(rejection.get());
                 }
                 park(parsed, answers, reply);
                 return;
             }
             byte[] bytes = answer.get().toByteArray();
-            Optional<Query> further =
-                    answers.isPresent() && hasRoom() ? queries.further(parsed, answer.get()) : Optional.empty();
+            Optional<Query> further = answers.isPresent() && rejectionOf(parsed).isEmpty()
+                    ? queries.further(parsed, answer.get())
+                    : Optional.empty();
             if (further.isPresent()) {
                 park(further.get(), answers, reply);
                 answers.get().accept(bytes);
@@ -152,8 +176,11 @@ public final class CoordinationStateMachine implements StateMachine {
         }
     }
 
-    private boolean hasRoom() {
-        return parkedReads.size() < limits.of(StateLimit.PARKED_READS);
+    /** Why a query can't be parked; empty if it can. */
+    private Optional<String> rejectionOf(Query query) {
+        return parkedReads.size() < limits.of(StateLimit.PARKED_READS)
+                ? parkedReads.rejectionOf(query)
+                : Optional.of("there are " + limits.of(StateLimit.PARKED_READS) + " reads waiting on this server");
     }
 
     private void park(Query query, Optional<Consumer<byte[]>> answers, CompletableFuture<byte[]> reply) {

@@ -1,5 +1,7 @@
 package io.balsa.statemachine;
 
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Query;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +31,12 @@ import java.util.function.Function;
  * watches of one topic cost one answer.
  */
 final class ParkedReads {
+    /** The heap of a parked read without its query, with what the node and its connection keep for it. */
+    private static final int READ_HEAP_BYTES = 1_100;
+
+    /** A query is kept as it was received, parsed, and as a topic. */
+    private static final int HEAP_PER_QUERY_BYTE = 3;
+
     /** The change that a read waits for. */
     sealed interface Topic {}
 
@@ -88,9 +96,11 @@ final class ParkedReads {
     private static final class ParkedRead {
         private final Optional<Consumer<byte[]>> answers;
         private final CompletableFuture<byte[]> reply;
+        private final long heapBytes;
         private Group group;
 
         ParkedRead(Optional<Consumer<byte[]>> answers, CompletableFuture<byte[]> reply, Group group) {
+            this.heapBytes = heapBytesOf(group.query);
             this.answers = answers;
             this.reply = reply;
             this.group = group;
@@ -102,7 +112,35 @@ final class ParkedReads {
     private final NavigableSet<CounterTopic> counterTopics = new TreeSet<>();
     private final NavigableSet<String> keyPrefixes = new TreeSet<>();
     private final Set<Topic> woken = new LinkedHashSet<>();
+    private final MemoryShare memory;
     private int size;
+
+    /** @param memory is charged for each read while it is parked */
+    ParkedReads(MemoryShare memory) {
+        this.memory = memory;
+    }
+
+    /** Parked reads that no budget limits. */
+    ParkedReads() {
+        this(MemoryBudget.ofHeap(Long.MAX_VALUE / 2).share(MemoryBudget.Use.WATCHES));
+    }
+
+    /**
+     * Why a query can't be parked; empty if it can. Watches leave a quarter of the memory to the reads that wait for locks, barriers and
+     * transactions.
+     */
+    Optional<String> rejectionOf(Query query) {
+        boolean isWatch =
+                query.hasWatchKey() || query.hasWatchKeys() || query.hasWatchLock() || query.hasWatchServices();
+        long limitBytes = isWatch ? memory.limitBytes() / 4 * 3 : memory.limitBytes();
+        return memory.usedBytes() + heapBytesOf(query) > limitBytes
+                ? Optional.of(memory.exhausted())
+                : Optional.empty();
+    }
+
+    private static long heapBytesOf(Query query) {
+        return READ_HEAP_BYTES + (long) HEAP_PER_QUERY_BYTE * query.getSerializedSize();
+    }
 
     /**
      * Stores a read until an entry brings its answer, or until the caller completes the reply, such as at its timeout.
@@ -115,6 +153,7 @@ final class ParkedReads {
         ParkedRead read = new ParkedRead(answers, reply, group);
         group.reads.add(read);
         size++;
+        memory.charge(read.heapBytes);
         if (topic instanceof CounterTopic counterTopic) {
             counterTopics.add(counterTopic);
         } else if (topic instanceof KeysTopic keysTopic) {
@@ -126,6 +165,7 @@ final class ParkedReads {
     private void forget(ParkedRead read) {
         if (read.group.reads.remove(read)) {
             size--;
+            memory.release(read.heapBytes);
             if (read.group.reads.isEmpty()) {
                 remove(read.group);
             }

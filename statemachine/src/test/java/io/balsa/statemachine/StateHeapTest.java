@@ -2,6 +2,16 @@ package io.balsa.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.AwaitCounter;
+import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.WatchKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +39,41 @@ class StateHeapTest {
                         .isEqualTo(replica.restored(limits).machine().heapUse());
             }
         }
+    }
+
+    @Test
+    void parkedReadsStayWithinTheirShareAndWatchesLeaveSomeToWaits() throws InvalidProtocolBufferException {
+        MemoryBudget memory = MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES);
+        MemoryShare share = memory.share(MemoryBudget.Use.WATCHES);
+        CoordinationStateMachine machine = CoordinationStateMachine.within(memory);
+        List<CompletableFuture<byte[]>> replies = new ArrayList<>();
+        for (int i = 0; i < 20_000; i++) {
+            replies.add(new CompletableFuture<>());
+            Query.Builder watch =
+                    TestReplica.query().setWatchKey(WatchKey.newBuilder().setKey("key" + i));
+            machine.watch(watch.build().toByteArray(), answer -> {}, replies.get(i));
+        }
+
+        assertThat(replies.get(4_000)).isNotDone();
+        assertThat(Answer.parseFrom(replies.get(19_999).getNow(new byte[0]))
+                        .getError()
+                        .getMessage())
+                .contains("memory for watches (8.0 MiB)");
+        assertThat(share.usedBytes()).isLessThan(share.limitBytes());
+
+        CompletableFuture<byte[]> wait = new CompletableFuture<>();
+        machine.read(
+                TestReplica.query()
+                        .setAwaitCounter(
+                                AwaitCounter.newBuilder().setName("counter").setAtMost(-1))
+                        .build()
+                        .toByteArray(),
+                wait);
+        assertThat(wait).isNotDone();
+
+        wait.cancel(false);
+        replies.forEach(reply -> reply.cancel(false));
+        assertThat(share.usedBytes()).isZero();
     }
 
     @Test

@@ -60,13 +60,7 @@ final class NodeAssembly {
 
     private CoordinationNode start(NodeParts parts, RaftOptions options, TransportLimits limits, Tls tls) {
         LateService service = new LateService();
-        CoordinationStateMachine stateMachine = CoordinationStateMachine.withinHeap(description.maxStateBytes);
-        memory.share(MemoryBudget.Use.STATE)
-                .measure(() -> Math.min(stateMachine.heapUse().all(), description.maxStateBytes));
-        memory.share(MemoryBudget.Use.RESERVE)
-                .measure(() -> Math.max(0, stateMachine.heapUse().all() - description.maxStateBytes));
-        memory.share(MemoryBudget.Use.HISTORY)
-                .measure(() -> stateMachine.heapUse().history());
+        CoordinationStateMachine stateMachine = CoordinationStateMachine.within(memory);
         description.story.ifPresent(stateMachine::tell);
         CommandGate commands = new CommandGate(id, service, stateMachine, memory, status -> status.withMemory(
                         MemoryReport.of(memory, stateMachine.heapUse()))

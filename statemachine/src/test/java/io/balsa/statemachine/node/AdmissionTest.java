@@ -1,0 +1,288 @@
+package io.balsa.statemachine.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.PeerDirectory;
+import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.proto.Action;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.CompareAndSet;
+import io.balsa.statemachine.proto.Delete;
+import io.balsa.statemachine.proto.GetKey;
+import io.balsa.statemachine.proto.KeepAlive;
+import io.balsa.statemachine.proto.OpenSession;
+import io.balsa.statemachine.proto.Put;
+import io.balsa.statemachine.proto.Transact;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leader's gate before a log that is applied only when the test says so, which makes all admitted commands concurrent. */
+// Most responses are only looked at through Attempt.isApplied.
+@SuppressWarnings("FutureReturnValueIgnored")
+class AdmissionTest {
+    private static final int MIB = 1 << 20;
+    private static final long MAX_STATE_BYTES = 8 * MIB;
+    private static final long RESULT_BYTES = ResultLimit.reserveBytes(MAX_STATE_BYTES);
+
+    /** Gives the gate its role and term, and gets no commands. */
+    private static TestCluster leader;
+
+    private final CoordinationStateMachine machine = new CoordinationStateMachine();
+    private final MemoryBudget memory = new MemoryBudget(256 * MIB, 256 * MIB, MAX_STATE_BYTES);
+    private final Queue<Runnable> unapplied = new ArrayDeque<>();
+    private final CommandGate gate;
+    private long lastIndex;
+    private long maxResults;
+
+    AdmissionTest() {
+        CoordinationNode node = leader.node("n1");
+        gate = new CommandGate(node.id(), this::append, machine, memory, UnaryOperator.identity());
+        gate.join(node.raft(), PeerDirectory.UNKNOWN);
+    }
+
+    @BeforeAll
+    static void electLeader() {
+        leader = TestCluster.inMemory(1);
+        leader.node("n1").awaitReady(Duration.ofMinutes(1));
+        assertThat(leader.node("n1").status().role()).isEqualTo(Role.LEADER);
+    }
+
+    @AfterAll
+    static void close() {
+        leader.close();
+    }
+
+    /** Retries have the bytes of the first attempt, and arrive in any order. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void largeResultsOfManySessionsStayWithinTheirReserveAndAllCommandsFinish(boolean isTransaction) {
+        new Client().run(put("large", MIB));
+        List<Client> clients =
+                IntStream.range(0, 20).mapToObj(i -> new Client()).toList();
+        List<Attempt> waiting = new ArrayList<>();
+        for (Client client : clients) {
+            for (int i = 0; i < 4; i++) {
+                waiting.add(client.number(isTransaction ? read("large") : mismatch("large")));
+            }
+        }
+
+        Random random = new Random(1);
+        for (int round = 0; round < 80 && !waiting.isEmpty(); round++) {
+            Collections.shuffle(waiting, random);
+            waiting.forEach(Attempt::send);
+            applyAll();
+            waiting.removeIf(Attempt::isApplied);
+            clients.forEach(client -> client.run(keepAlive()));
+        }
+
+        assertThat(waiting).isEmpty();
+        assertThat(maxResults).isBetween((long) MIB, RESULT_BYTES);
+    }
+
+    @Test
+    void aValueThatIsStillInFlightCountsForTheResultsThatReadIt() {
+        List<Client> clients =
+                IntStream.range(0, 20).mapToObj(i -> new Client()).toList();
+        new Client().number(put("large", MIB - 1_000)).send();
+
+        List<CompletableFuture<ClientResponse>> responses = clients.stream()
+                .map(client -> client.number(read("large")).send())
+                .toList();
+        applyAll();
+
+        assertThat(maxResults).isLessThanOrEqualTo(RESULT_BYTES);
+        assertThat(responses.get(19).join())
+                .isInstanceOfSatisfying(ClientResponse.Busy.class, busy -> assertThat(busy.reason())
+                        .contains("results", "3.0 MiB", "a retry can succeed"));
+    }
+
+    @Test
+    void aLargeValueDoesNotLimitCommandsOnOtherKeys() {
+        Client client = new Client();
+        client.run(put("large", MIB));
+
+        List<Attempt> attempts = IntStream.range(0, 500)
+                .mapToObj(i -> client.number(mismatch("small")))
+                .toList();
+        attempts.forEach(Attempt::send);
+        applyAll();
+
+        assertThat(attempts).allMatch(Attempt::isApplied);
+    }
+
+    @Test
+    void smallTransactionsThatCreateManyKeysCountAsTheseKeys() {
+        Client client = new Client();
+        for (int i = 0; i < 500; i++) {
+            Transact.Builder puts = Transact.newBuilder();
+            for (int key = 0; key < 300; key++) {
+                puts.addThen(Action.newBuilder().setPut(Put.newBuilder().setKey(i + "/" + key)));
+            }
+            client.number(Command.newBuilder().setTransact(puts)).send();
+        }
+        applyAll();
+
+        assertThat(machine.heapUse().all()).isBetween((long) MIB, MAX_STATE_BYTES + MAX_STATE_BYTES / 16);
+    }
+
+    @Test
+    void clientsThatNeverAcknowledgeAreStoppedAndOthersKeepTheirSessions() {
+        Client bystander = new Client();
+        for (Client careless :
+                IntStream.range(0, 200).mapToObj(i -> new Client()).toList()) {
+            // Never sent, so nothing after it is acknowledged.
+            careless.number(keepAlive());
+            for (int command = 0; command < 1_000; command++) {
+                careless.number(Command.newBuilder()
+                                .setDelete(Delete.newBuilder().setKey("k")))
+                        .send();
+                applyAll();
+            }
+        }
+
+        assertThat(machine.heapUse().all())
+                .isLessThan(MAX_STATE_BYTES + MemoryBudget.reserveBytes(MAX_STATE_BYTES) + MIB / 8);
+        bystander.run(keepAlive());
+    }
+
+    @Test
+    void aLeaderThatHasNotAppliedItsOwnTermAdmitsLittle() {
+        Attempt first = new Attempt(null, 0, put("a", MIB).setVersion(FormatVersions.WITHOUT_SESSION));
+        Attempt second = new Attempt(null, 0, put("b", MIB).setVersion(FormatVersions.WITHOUT_SESSION));
+
+        assertThat(first.send()).isNotDone();
+        assertThat(second.send().getNow(null)).isInstanceOf(ClientResponse.Busy.class);
+
+        applyAll();
+        assertThat(first.send()).isNotDone();
+        assertThat(second.send()).isNotDone();
+    }
+
+    @Test
+    void mapsOfTheAvailableSideCountAsState() {
+        Client client = new Client();
+        memory.share(MemoryBudget.Use.MAPS).charge(MAX_STATE_BYTES - MIB / 2);
+
+        assertThat(client.number(put("large", MIB)).send().getNow(null)).isInstanceOf(ClientResponse.NoRoom.class);
+    }
+
+    private CompletableFuture<ClientResponse> append(ClientRequest request) {
+        long index = ++lastIndex;
+        long term = leader.node("n1").status().term();
+        CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+        unapplied.add(() -> {
+            byte[] command = ((ClientRequest.Propose) request).command();
+            byte[] result = machine.apply(new LogEntry(index, term, EntryType.COMMAND, 1_000, command));
+            maxResults = Math.max(maxResults, machine.heapUse().results());
+            response.complete(new ClientResponse.Applied(index, result));
+        });
+        return response;
+    }
+
+    private void applyAll() {
+        while (!unapplied.isEmpty()) {
+            unapplied.remove().run();
+        }
+    }
+
+    private static Command.Builder put(String key, int bytes) {
+        return Command.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[bytes])));
+    }
+
+    private static Command.Builder read(String key) {
+        return Command.newBuilder()
+                .setTransact(Transact.newBuilder()
+                        .addThen(Action.newBuilder()
+                                .setGetKey(GetKey.newBuilder().setKey(key))));
+    }
+
+    private static Command.Builder mismatch(String key) {
+        return Command.newBuilder()
+                .setCompareAndSet(CompareAndSet.newBuilder().setKey(key).setRevision(1));
+    }
+
+    private static Command.Builder keepAlive() {
+        return Command.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance());
+    }
+
+    /** A session, which acknowledges the results before its oldest unanswered command. */
+    private final class Client {
+        private final long id;
+        private final TreeSet<Long> unanswered = new TreeSet<>();
+        private long lastSequence;
+
+        Client() {
+            OpenSession.Builder open = OpenSession.newBuilder()
+                    .setTtlMillis(60_000)
+                    .setNonce(ByteString.copyFrom(
+                            ByteBuffer.allocate(16).putLong(lastIndex).array()));
+            CompletableFuture<ClientResponse> opened =
+                    new Attempt(null, 0, Command.newBuilder().setVersion(1).setOpenSession(open)).send();
+            applyAll();
+            id = ((ClientResponse.Applied) opened.join()).index();
+        }
+
+        Attempt number(Command.Builder command) {
+            unanswered.add(++lastSequence);
+            command.setSession(id).setSequence(lastSequence).setAcknowledged(unanswered.first() - 1);
+            return new Attempt(this, lastSequence, command.setVersion(FormatVersions.neededBy(command)));
+        }
+
+        void run(Command.Builder command) {
+            Attempt attempt = number(command);
+            attempt.send();
+            applyAll();
+            assertThat(attempt.isApplied()).isTrue();
+        }
+    }
+
+    private final class Attempt {
+        private final Client client;
+        private final long sequence;
+        private final byte[] command;
+        private boolean isApplied;
+
+        /** @param client null for a command without a session */
+        Attempt(Client client, long sequence, Command.Builder command) {
+            this.client = client;
+            this.sequence = sequence;
+            this.command = command.build().toByteArray();
+        }
+
+        CompletableFuture<ClientResponse> send() {
+            return gate.submit(new ClientRequest.Propose(command)).whenComplete((response, failure) -> {
+                isApplied = response instanceof ClientResponse.Applied;
+                if (isApplied && client != null) {
+                    client.unanswered.remove(sequence);
+                }
+            });
+        }
+
+        boolean isApplied() {
+            return isApplied;
+        }
+    }
+}

@@ -13,6 +13,7 @@ import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.PasswordHash;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.Role;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.Token;
 import io.balsa.statemachine.proto.User;
 import java.util.Collection;
@@ -56,7 +57,9 @@ final class AccessTable {
     private final Checks checks;
     private final ReplicatedClock clock;
     private final Deadlines deadlines;
-    private final NavigableMap<Long, LiveToken> tokens = new TreeMap<>();
+    private final StateTable<Long, LiveToken> tokens = StateTable.sorted();
+
+    // A change replaces these two maps, so a snapshot can keep them.
     private NavigableMap<String, User> users = new TreeMap<>();
     private NavigableMap<String, Role> roles = new TreeMap<>();
     private AccessRules rules = AccessRules.OPEN;
@@ -445,14 +448,17 @@ final class AccessTable {
         return list.addAllRoles(all.values()).build();
     }
 
-    /** All users by name; a view. */
-    Collection<User> users() {
-        return users.values();
-    }
-
-    /** All roles by name; a view. */
-    Collection<Role> roles() {
-        return roles.values();
+    /** Fixes the current roles, users and tokens for a snapshot. */
+    List<SnapshotSection> cut() {
+        return List.of(
+                SnapshotSection.of(
+                        roles.values(),
+                        role -> SnapshotRecord.newBuilder().setRole(role).build()),
+                SnapshotSection.of(
+                        users.values(),
+                        user -> SnapshotRecord.newBuilder().setUser(user).build()),
+                tokens.cut((id, token) -> List.of(
+                        SnapshotRecord.newBuilder().setToken(token.record()).build())));
     }
 
     /** All tokens by id. */

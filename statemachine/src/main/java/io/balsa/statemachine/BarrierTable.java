@@ -5,10 +5,8 @@ import io.balsa.statemachine.proto.ArriveAtBarrier;
 import io.balsa.statemachine.proto.BarrierLeft;
 import io.balsa.statemachine.proto.LeaveBarrier;
 import io.balsa.statemachine.proto.Result;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Stores the barriers, and opens one when enough parties wait.
@@ -26,7 +24,7 @@ final class BarrierTable {
     private final Checks checks;
     private final ReplicatedClock clock;
     private final ParkedReads parkedReads;
-    private final Map<String, Barrier> byName = new HashMap<>();
+    private final StateTable<String, Barrier> byName = StateTable.sorted();
     private int arrivalCount;
 
     /** The heap of all names. */
@@ -107,6 +105,7 @@ final class BarrierTable {
     }
 
     private void add(Arrival arrival, int parties) {
+        byName.beforeChange(arrival.barrier().name());
         arrival.barrier().add(arrival, parties);
         arrival.session().add(arrival);
         arrivalCount++;
@@ -114,6 +113,7 @@ final class BarrierTable {
 
     private void remove(Arrival arrival) {
         Barrier barrier = arrival.barrier();
+        byName.beforeChange(barrier.name());
         barrier.remove(arrival);
         arrival.session().remove(arrival);
         arrivalCount--;
@@ -144,9 +144,14 @@ final class BarrierTable {
         return byName.get(name);
     }
 
-    /** All barriers, in no order. */
-    List<Barrier> all() {
-        return new ArrayList<>(byName.values());
+    /** Fixes the current barriers for a snapshot. */
+    SnapshotSection cut() {
+        return byName.cut((name, barrier) -> List.of(SnapshotRecords.of(barrier)));
+    }
+
+    /** All barriers by name; a view. */
+    Collection<Barrier> all() {
+        return byName.values();
     }
 
     int size() {

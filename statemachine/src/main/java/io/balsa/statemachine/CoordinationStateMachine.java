@@ -195,8 +195,8 @@ public final class CoordinationStateMachine implements StateMachine {
     }
 
     /**
-     * {@inheritDoc} The first phase takes time and memory in proportion to the number of objects in the state (values are
-     * shared, not copied); sorting and encoding are left to the second.
+     * {@inheritDoc} The cut copies nothing. Until the snapshot is written or closed, it retains what later entries change ahead of its
+     * writer, and the whole state if {@link #restore} replaces it.
      */
     @Override
     public Snapshot cutSnapshot() {

@@ -5,10 +5,10 @@ import io.balsa.statemachine.proto.AddToCounter;
 import io.balsa.statemachine.proto.CounterKind;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.UpdateCounter;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /**
  * Stores whole numbers by name.
@@ -24,7 +24,7 @@ final class CounterTable {
     private final Checks checks;
     private final ReplicatedClock clock;
     private final ParkedReads parkedReads;
-    private final NavigableMap<CounterKey, Counter> counters = new TreeMap<>();
+    private final StateTable<CounterKey, Counter> counters = StateTable.sorted();
 
     /** The heap of all names. */
     private long nameHeapBytes;
@@ -158,12 +158,17 @@ final class CounterTable {
 
     /** The counter of this key, also if it is 0. */
     Counter find(CounterKey key) {
-        return counters.getOrDefault(key, Counter.ZERO);
+        return Objects.requireNonNullElse(counters.get(key), Counter.ZERO);
     }
 
     /** All counters that are not 0, by kind and name; a view. */
     Iterable<Map.Entry<CounterKey, Counter>> all() {
-        return counters.entrySet();
+        return counters.entries();
+    }
+
+    /** Fixes the current counters for a snapshot. */
+    SnapshotSection cut() {
+        return counters.cut((key, counter) -> List.of(SnapshotRecords.of(key, counter)));
     }
 
     int size() {

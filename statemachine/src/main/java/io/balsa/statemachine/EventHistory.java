@@ -1,12 +1,10 @@
 package io.balsa.statemachine;
 
 import io.balsa.statemachine.proto.ServiceEvent;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * Stores the latest service events, so that a watch can resume on any server.
@@ -19,7 +17,7 @@ final class EventHistory {
     private static final int EVENT_HEAP_BYTES = 120;
 
     private final StateMachineLimits limits;
-    private final NavigableMap<Long, List<ServiceEvent>> byIndex = new TreeMap<>();
+    private final StateTable<Long, List<ServiceEvent>> byIndex = StateTable.sorted();
     private long droppedThrough;
     private int count;
     private long bytes;
@@ -37,7 +35,13 @@ final class EventHistory {
             // One entry made more events than the limit: all of its events are dropped.
             return;
         }
-        byIndex.computeIfAbsent(event.getIndex(), index -> new ArrayList<>(1)).add(event);
+        // Only the list of the current entry grows, and no snapshot has that one.
+        List<ServiceEvent> ofEntry = byIndex.get(event.getIndex());
+        if (ofEntry == null) {
+            ofEntry = new ArrayList<>(1);
+            byIndex.put(event.getIndex(), ofEntry);
+        }
+        ofEntry.add(event);
         count++;
         bytes += event.getSerializedSize();
         heapBytes += heapBytesOf(event);
@@ -47,7 +51,9 @@ final class EventHistory {
     }
 
     private void dropOldest() {
-        Map.Entry<Long, List<ServiceEvent>> oldest = byIndex.pollFirstEntry();
+        Map.Entry<Long, List<ServiceEvent>> oldest =
+                byIndex.entries().iterator().next();
+        byIndex.remove(oldest.getKey());
         droppedThrough = oldest.getKey();
         for (ServiceEvent event : oldest.getValue()) {
             count--;
@@ -67,13 +73,20 @@ final class EventHistory {
     }
 
     /** The events after this index, in one list for each index; a view. */
-    Collection<List<ServiceEvent>> after(long index) {
-        return byIndex.tailMap(index, false).values();
+    Iterable<List<ServiceEvent>> after(long index) {
+        return byIndex.from(index, false);
     }
 
     /** All events, in their order. */
     List<ServiceEvent> all() {
         return byIndex.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Fixes the current events for a snapshot. */
+    SnapshotSection cut() {
+        return byIndex.cut((index, events) -> events.stream()
+                .map(event -> SnapshotRecord.newBuilder().setEvent(event).build())
+                .toList());
     }
 
     int size() {

@@ -1,11 +1,14 @@
 package io.balsa.statemachine;
 
+import io.balsa.statemachine.proto.SnapshotRecord;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The values of all keys, in the order of the keys' UTF-8 bytes, with the changes before them.
@@ -14,9 +17,9 @@ import java.util.TreeMap;
  */
 final class KeyTable {
     /** The heap of a key and its value without their bytes. */
-    private static final int KEY_HEAP_BYTES = 160;
+    private static final int KEY_HEAP_BYTES = 164;
 
-    private final NavigableMap<byte[], KeyValue> values = new TreeMap<>(Arrays::compareUnsigned);
+    private final StateTable<byte[], KeyValue> values = StateTable.sortedByBytes();
     private final NavigableMap<byte[], KeyDeletion> deletions = new TreeMap<>(Arrays::compareUnsigned);
     private final KeyHistory history;
     private final LargeValues largeValues = new LargeValues();
@@ -80,8 +83,8 @@ final class KeyTable {
     }
 
     /** The values of the keys in order, beginning with the given one or the next; a view. */
-    Collection<KeyValue> from(byte[] key, boolean isInclusive) {
-        return values.tailMap(key, isInclusive).values();
+    Iterable<KeyValue> from(byte[] key, boolean isInclusive) {
+        return values.from(key, isInclusive);
     }
 
     /** The same for deleted keys. */
@@ -136,6 +139,11 @@ final class KeyTable {
             }
             return next;
         }
+    }
+
+    /** Fixes the current values for a snapshot. */
+    SnapshotSection cut(Function<KeyValue, SnapshotRecord> encoder) {
+        return values.cut((key, value) -> List.of(encoder.apply(value)));
     }
 
     KeyHistory history() {

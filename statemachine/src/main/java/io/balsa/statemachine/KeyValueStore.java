@@ -56,7 +56,11 @@ final class KeyValueStore {
 
     /** How often the key was written since it was created; 0 while versions are not counted. */
     long versionOf(KeyValue value) {
-        return countsVersions ? Math.max(1, value.writtenVersion()) : 0;
+        return versionOf(value, countsVersions);
+    }
+
+    private static long versionOf(KeyValue value, boolean isCounted) {
+        return isCounted ? Math.max(1, value.writtenVersion()) : 0;
     }
 
     /** @param session of the command, or null */
@@ -331,6 +335,12 @@ final class KeyValueStore {
 
     private void restore(KeyValue value) {
         Invariant.check(table.restore(value), "a key is there once");
+    }
+
+    /** Fixes the current values for a snapshot. */
+    SnapshotSection cut() {
+        boolean countedAtCut = countsVersions;
+        return table.cut(value -> SnapshotRecords.of(value, versionOf(value, countedAtCut)));
     }
 
     /** The value of a key, or null. */

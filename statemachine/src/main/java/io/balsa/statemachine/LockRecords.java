@@ -17,12 +17,12 @@ final class LockRecords {
     private LockRecords() {}
 
     /** Whether a lock has anything that the first format can't express. */
-    static boolean isNewerThanFirst(NamedLock lock) {
-        return !isExclusive(lock)
-                || !lock.firstHolding().data().isEmpty()
-                || lock.waiters().stream()
-                        .anyMatch(waiter -> waiter.claim().mode() != LockMode.LOCK_MODE_EXCLUSIVE
-                                || !waiter.claim().data().isEmpty());
+    static boolean isNewerThanFirst(SnapshotLock lock) {
+        return lock.getMode() != LockMode.LOCK_MODE_EXCLUSIVE
+                || !lock.getData().isEmpty()
+                || lock.getWaitersList().stream()
+                        .anyMatch(waiter -> waiter.getMode() != LockMode.LOCK_MODE_EXCLUSIVE
+                                || !waiter.getData().isEmpty());
     }
 
     private static boolean isExclusive(NamedLock lock) {

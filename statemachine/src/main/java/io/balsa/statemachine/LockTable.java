@@ -10,9 +10,8 @@ import io.balsa.statemachine.proto.Result;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.NavigableMap;
+import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -35,7 +34,7 @@ final class LockTable {
     private final ReplicatedClock clock;
     private final Deadlines deadlines;
     private final ParkedReads parkedReads;
-    private final NavigableMap<String, NamedLock> byName = new TreeMap<>();
+    private final StateTable<String, NamedLock> byName = StateTable.sorted();
     private final ByteBudget dataBudget;
 
     /** Locks that lost a holder or a waiter in this entry, so that other waiters may get them. */
@@ -71,6 +70,7 @@ final class LockTable {
             checkRoom(claim, 1);
             return grantAtOnce(claim, command);
         }
+        beforeChange(lock);
         // A holder may have expired at the time of this entry. Waiters come before the new request.
         grantToWaiters(lock);
         if (lock.isVacant()) {
@@ -98,6 +98,8 @@ final class LockTable {
         if (lock == null) {
             lock = new NamedLock(clock.index(), command.getName(), command.getCapacity());
             add(lock);
+        } else {
+            beforeChange(lock);
         }
         return Results.granted(grant(lock, clock.index(), claim, 1, command.getTtlMillis()));
     }
@@ -197,6 +199,7 @@ final class LockTable {
         if (holding == null) {
             return Results.NOT_HOLDER;
         }
+        beforeChange(holding.lock());
         putOff(holding, command.getTtlMillis());
         return Results.granted(holding);
     }
@@ -237,6 +240,7 @@ final class LockTable {
         if (waiter == null) {
             return Results.NOT_HOLDER;
         }
+        beforeChange(lock);
         waiter.takeBackOne();
         if (waiter.count() == 0) {
             giveUp(waiter);
@@ -245,6 +249,7 @@ final class LockTable {
     }
 
     private Result leaveOnce(Holding holding) {
+        beforeChange(holding.lock());
         holding.leaveOnce();
         if (holding.count() == 0) {
             free(holding);
@@ -321,6 +326,7 @@ final class LockTable {
 
     private void free(Holding holding) {
         NamedLock lock = holding.lock();
+        beforeChange(lock);
         lock.remove(holding, clock.index());
         holding.session().remove(holding);
         deadlines.remove(holding);
@@ -332,6 +338,7 @@ final class LockTable {
 
     /** Ends a wait. Waiters behind it may now get the lock. */
     private void giveUp(Waiter waiter) {
+        beforeChange(waiter.lock());
         removeWaiter(waiter);
         dataBudget.giveBack(LockChecks.bytes(waiter.claim().data()));
         left.add(waiter.lock());
@@ -407,6 +414,16 @@ final class LockTable {
 
     // ---- the state -------------------------------------------------------------------------------------------------
 
+    /** Must be called before a lock, one of its holders or one of its waiters changes. */
+    private void beforeChange(NamedLock lock) {
+        byName.beforeChange(lock.name());
+    }
+
+    /** Fixes the current locks for a snapshot. */
+    SnapshotSection cut() {
+        return byName.cut((name, lock) -> List.of(LockRecords.record(lock)));
+    }
+
     /** Adds a lock from a snapshot. Its holders and waiters are added after it. */
     NamedLock restore(long id, String name, int capacity) {
         NamedLock lock = new NamedLock(id, name, capacity);
@@ -460,8 +477,8 @@ final class LockTable {
      *
      * @param inclusive whether the lock of exactly this name is included
      */
-    Collection<NamedLock> from(String name, boolean inclusive) {
-        return byName.tailMap(name, inclusive).values();
+    Iterable<NamedLock> from(String name, boolean inclusive) {
+        return byName.from(name, inclusive);
     }
 
     int holderCount() {

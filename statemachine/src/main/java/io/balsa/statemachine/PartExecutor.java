@@ -18,9 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,8 +52,8 @@ final class PartExecutor {
     private final CoordinationState state;
     private final PreparedParts parts;
     private final PartEffects effects;
-    /** In the order of their entries. */
-    private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
+    private final Map<TransactionId, Decision> decisions = new HashMap<>();
+    private final StateTable<Long, Decision> decisionsByIndex = StateTable.sorted();
 
     private int participantCount;
     private String group = "";
@@ -226,7 +225,7 @@ final class PartExecutor {
         LiveSession session = state.sessions().find(id.getSession());
         if (session != null) {
             state.access().requireOwner(command, session.owner());
-            session.undoThrough(id.getNumber());
+            state.sessions().undoThrough(session, id.getNumber());
         }
         return Results.settled(false);
     }
@@ -245,12 +244,14 @@ final class PartExecutor {
 
     private void add(Decision decision) {
         Invariant.check(decisions.put(decision.id(), decision) == null, "a transaction is decided once");
+        Invariant.check(decisionsByIndex.put(decision.index(), decision) == null, "an entry decides one transaction");
         participantCount += decision.participants().size();
     }
 
     private void forget(TransactionId id) {
         Decision decision = decisions.remove(id);
         if (decision != null) {
+            decisionsByIndex.remove(decision.index());
             participantCount -= decision.participants().size();
         }
     }
@@ -318,7 +319,7 @@ final class PartExecutor {
             list.addPrepared(listed);
         }
         bytes = 0;
-        for (Decision decision : decisions.values()) {
+        for (Decision decision : decisionsByIndex.values()) {
             ListedTransaction listed = ListedTransaction.newBuilder()
                     .setId(decision.id())
                     .setSinceMillis(decision.sinceMillis())
@@ -334,9 +335,13 @@ final class PartExecutor {
         return list.build();
     }
 
-    /** All decisions in the order of their entries; a view. */
-    Collection<Decision> decisions() {
-        return decisions.values();
+    /** Fixes the current decisions for a snapshot. */
+    SnapshotSection cutDecisions() {
+        return decisionsByIndex.cut((index, decision) -> List.of(SnapshotRecords.of(decision)));
+    }
+
+    int decisionCount() {
+        return decisions.size();
     }
 
     void restoreGroup(String id) {

@@ -8,7 +8,8 @@ import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.TransactionId;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -40,13 +41,17 @@ final class PreparedParts {
 
         /** The number of conditions and actions. */
         int steps() {
-            return command.getPart().getConditionsCount() + command.getPart().getThenCount();
+            return stepsOf(command);
         }
     }
 
+    static int stepsOf(PreparePart command) {
+        return command.getPart().getConditionsCount() + command.getPart().getThenCount();
+    }
+
     private final ParkedReads parkedReads;
-    /** In the order of their entries. */
-    private final Map<TransactionId, Part> parts = new LinkedHashMap<>();
+    private final Map<TransactionId, Part> parts = new HashMap<>();
+    private final StateTable<Long, Part> byIndex = StateTable.sorted();
 
     private final PartLocks<String> keys = new PartLocks<>();
     private final PartLocks<CounterKey> counters = new PartLocks<>();
@@ -59,6 +64,7 @@ final class PreparedParts {
 
     void add(Part part) {
         Invariant.check(parts.put(part.id(), part) == null, "a part is prepared once");
+        Invariant.check(byIndex.put(part.index(), part) == null, "an entry prepares one part");
         bytes += part.command().getSerializedSize();
         steps += part.steps();
         Names names = Names.of(part);
@@ -69,6 +75,7 @@ final class PreparedParts {
     /** Removes a part with its locks, and answers the reads that have waited for it at the end of the entry. */
     void remove(Part part) {
         Invariant.check(parts.remove(part.id(), part), "a part is finished once");
+        byIndex.remove(part.index());
         bytes -= part.command().getSerializedSize();
         steps -= part.steps();
         Names names = Names.of(part);
@@ -90,7 +97,12 @@ final class PreparedParts {
 
     /** All parts in the order of their entries; a view. */
     Collection<Part> all() {
-        return parts.values();
+        return byIndex.values();
+    }
+
+    /** Fixes the current parts for a snapshot. */
+    SnapshotSection cut() {
+        return byIndex.cut((index, part) -> List.of(SnapshotRecords.of(part)));
     }
 
     int size() {
@@ -102,7 +114,11 @@ final class PreparedParts {
     }
 
     long heapBytes() {
-        return (long) parts.size() * PART_HEAP_BYTES + steps * STEP_HEAP_BYTES + bytes * HEAP_PER_BYTE;
+        return heapBytesOf(parts.size(), steps, bytes);
+    }
+
+    static long heapBytesOf(int count, long steps, long encodedBytes) {
+        return (long) count * PART_HEAP_BYTES + steps * STEP_HEAP_BYTES + encodedBytes * HEAP_PER_BYTE;
     }
 
     // ---- what the locks hold up ------------------------------------------------------------------------------------

@@ -8,12 +8,12 @@ import io.balsa.statemachine.proto.ReportCheck;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.ServiceEvent;
 import io.balsa.statemachine.proto.ServiceInstance;
+import io.balsa.statemachine.proto.SnapshotRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.StreamSupport;
 
 /** Stores the service instances, each with the session that registered it last. Each change is added to the event history. */
 final class ServiceRegistry {
@@ -34,7 +34,7 @@ final class ServiceRegistry {
     private final SessionTable sessions;
     private final EventHistory history;
     private final ParkedReads parkedReads;
-    private final NavigableMap<ServiceKey, RegisteredService> services = new TreeMap<>();
+    private final StateTable<ServiceKey, RegisteredService> services = StateTable.sorted();
 
     /** The bytes of all instances. */
     private long bytes;
@@ -236,14 +236,20 @@ final class ServiceRegistry {
      * @param name empty for all services
      * @param last the key before the first one, of the same service; a key with an empty name begins at the first instance
      */
-    Collection<RegisteredService> after(String name, ServiceKey last) {
+    Iterable<RegisteredService> after(String name, ServiceKey last) {
         if (name.isEmpty()) {
-            return services.tailMap(last, false).values();
+            return services.from(last, false);
         }
-        // name + "\0" is the smallest string after the name.
         ServiceKey first = last.name().isEmpty() ? new ServiceKey(name, "") : last;
-        return services.subMap(first, false, new ServiceKey(name + "\0", ""), false)
-                .values();
+        return () -> StreamSupport.stream(services.from(first, false).spliterator(), false)
+                .takeWhile(service -> service.getInstance().getName().equals(name))
+                .iterator();
+    }
+
+    /** Fixes the current instances for a snapshot. */
+    SnapshotSection cut() {
+        return services.cut((key, service) ->
+                List.of(SnapshotRecord.newBuilder().setService(service).build()));
     }
 
     int size() {

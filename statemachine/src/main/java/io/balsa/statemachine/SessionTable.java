@@ -4,10 +4,8 @@ import com.google.protobuf.ByteString;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.proto.OpenSession;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Stores the open sessions and moves their deadlines. {@link CoordinationState} ends a session together with its locks and services.
@@ -33,8 +31,9 @@ final class SessionTable {
     private final Deadlines lingering = new Deadlines();
 
     private final ByteBudget resultBudget;
-    private final Map<Long, LiveSession> byId = new HashMap<>();
-    private final Map<ByteString, LiveSession> byNonce = new HashMap<>();
+    private final StateTable<Long, LiveSession> byId = StateTable.sorted();
+    private final IndexedTree<ByteString, LiveSession> byNonce =
+            new IndexedTree<>(ByteString.unsignedLexicographicalComparator(), ByteString::hashCode);
 
     /** The heap of the names of all clients and owners. */
     private long nameHeapBytes;
@@ -120,11 +119,20 @@ final class SessionTable {
     /** Gives an owner to a session that has none. */
     void setOwner(LiveSession session, String owner) {
         Invariant.check(session.owner().isEmpty(), "a session has one owner");
+        byId.beforeChange(session.id());
         session.setOwner(owner);
         nameHeapBytes += owner.length();
     }
 
+    /** Undoes the session's transactions over several groups up to this number, unless they are committed. */
+    void undoThrough(LiveSession session, long number) {
+        byId.beforeChange(session.id());
+        session.undoThrough(number);
+    }
+
+    /** Moves the deadline. Each command of a session starts with this, so it may then change the session's results. */
     void keepAlive(LiveSession session) {
+        byId.beforeChange(session.id());
         if (session.lingers()) {
             lingering.remove(session);
             session.lingers(false);
@@ -137,6 +145,7 @@ final class SessionTable {
      * not by the former TTL.
      */
     void endSoon(LiveSession session) {
+        byId.beforeChange(session.id());
         session.shortenTtl(LAST_RETRY_MILLIS);
         keepAlive(session);
         if (session.hasNothing()) {
@@ -185,8 +194,13 @@ final class SessionTable {
         return (long) byId.size() * SESSION_HEAP_BYTES + nameHeapBytes;
     }
 
-    /** All sessions, in no order. */
-    List<LiveSession> all() {
-        return new ArrayList<>(byId.values());
+    /** Fixes the current sessions for a snapshot. */
+    SnapshotSection cut() {
+        return byId.cut((id, session) -> List.of(SnapshotRecords.of(session)));
+    }
+
+    /** All sessions by id; a view. */
+    Collection<LiveSession> all() {
+        return byId.values();
     }
 }

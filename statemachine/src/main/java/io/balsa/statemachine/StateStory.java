@@ -1,7 +1,6 @@
 package io.balsa.statemachine;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,14 +47,12 @@ final class StateStory {
 
     private static Map<Object, LiveSession> all(CoordinationState state) {
         Map<Object, LiveSession> all = new LinkedHashMap<>();
-        state.sessions().all().stream()
-                .sorted(Comparator.comparingLong(LiveSession::id))
-                .forEach(session -> {
-                    all.put(session, session);
-                    session.holdings().forEach(holding -> all.put(holding, session));
-                    session.waiters().forEach(waiter -> all.put(waiter, session));
-                    session.services().forEach(service -> all.put(service, session));
-                });
+        state.sessions().all().forEach(session -> {
+            all.put(session, session);
+            session.holdings().forEach(holding -> all.put(holding, session));
+            session.waiters().forEach(waiter -> all.put(waiter, session));
+            session.services().forEach(service -> all.put(service, session));
+        });
         return all;
     }
 

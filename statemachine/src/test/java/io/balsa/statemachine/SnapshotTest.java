@@ -37,7 +37,7 @@ class SnapshotTest {
         alice.arrives("start", 1);
         bob.arrives("start", 2);
         StateMachine.Snapshot snapshot = replica.machine().cutSnapshot();
-        byte[] before = TestReplica.bytesOf(snapshot);
+        byte[] before = replica.snapshot();
         long index = replica.lastIndex();
 
         alice.closes();

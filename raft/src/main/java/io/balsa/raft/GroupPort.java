@@ -6,9 +6,13 @@ import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
+import io.balsa.raft.port.MemoryBudget;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -40,12 +44,17 @@ record GroupPort(
             Consumer<Runnable> beforeSync,
             OpenParts parts) {
         Executor callbacks = description.callbacks(parts);
+        Tls tls = Tls.openForNode(
+                description.tls, HostAndPort.parse(identity.clientAddress()).host());
+        HeapBounds heap = HeapBounds.ofThisProcess();
+        ClientCapacity capacity =
+                new ClientCapacity(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);
+        ServiceLimits limits =
+                heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(OptionalInt.empty()));
         return new GroupPort(
                 identity.clientAddress(),
-                new GroupClients(identity, HeapBounds.ofThisProcess().groupServiceLimits()),
-                Tls.openForNode(
-                        description.tls,
-                        HostAndPort.parse(identity.clientAddress()).host()),
+                new GroupClients(identity, limits, capacity),
+                tls,
                 threads,
                 callbacks,
                 description.answers(threads, beforeSync, callbacks),

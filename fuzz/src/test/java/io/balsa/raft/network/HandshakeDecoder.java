@@ -101,7 +101,13 @@ public final class HandshakeDecoder implements Decoder {
                 () -> 0);
         Door door = new Door();
         ClientGate users = new ClientGate(
-                IDENTITY, TlsPort.FOR_CLIENTS, said -> door, ServiceLimits.DEFAULT, ProtocolVersions.CURRENT, refusals);
+                IDENTITY,
+                TlsPort.FOR_CLIENTS,
+                said -> door,
+                ServiceLimits.DEFAULT,
+                ClientCapacity.ofThisProcess(Tls.NONE),
+                ProtocolVersions.CURRENT,
+                refusals);
         HandshakeAcceptor.Gate anyKind = (said, at) -> {
             if (said.getKind() != Hello.Kind.CLIENT) {
                 return CompletableFuture.completedFuture(gate.decide(said, at));

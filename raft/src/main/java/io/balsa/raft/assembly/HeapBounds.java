@@ -1,6 +1,7 @@
 package io.balsa.raft.assembly;
 
 import io.balsa.raft.adapter.TransportLimits;
+import io.balsa.raft.network.ProcessLimits;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.MemoryBudget;
@@ -36,7 +37,7 @@ public record HeapBounds(long heapBytes) {
      * @param stateBytes the limit of its replicated state
      */
     public MemoryBudget budget(long stateBytes) {
-        return new MemoryBudget(heapBytes, heapBytes, stateBytes);
+        return new MemoryBudget(heapBytes, ProcessLimits.directBytes(), stateBytes);
     }
 
     /** The options of a node that transfers its leadership when it is closed. */

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides which clients may connect to a port, and gives each of them a {@link ClientConnection} to the wanted service. All connections
- * share the limits of {@link ServiceLimits}. Thread-safe.
+ * share one {@link ClientCapacity}. Thread-safe.
  */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -27,6 +27,7 @@ final class ClientGate implements HandshakeAcceptor.Gate {
     private final TlsPort port;
     private final Function<Hello, RaftService> services;
     private final ServiceLimits limits;
+    private final ClientCapacity capacity;
     private final ProtocolVersions versions;
     private final RefusalLog refusals;
     private final ByteBudget budget;
@@ -43,12 +44,14 @@ final class ClientGate implements HandshakeAcceptor.Gate {
             TlsPort port,
             Function<Hello, RaftService> services,
             ServiceLimits limits,
+            ClientCapacity capacity,
             ProtocolVersions versions,
             RefusalLog refusals) {
         this.self = Objects.requireNonNull(self, "self");
         this.port = Objects.requireNonNull(port, "port");
         this.services = Objects.requireNonNull(services, "services");
         this.limits = Objects.requireNonNull(limits, "limits");
+        this.capacity = capacity;
         this.versions = versions;
         this.refusals = refusals;
         this.budget = new ByteBudget(limits.maxRequestBytes());
@@ -67,16 +70,47 @@ final class ClientGate implements HandshakeAcceptor.Gate {
         if (reply.getVerdict() != HelloReply.Verdict.WELCOME) {
             return CompletableFuture.completedFuture(new Decision(host, reply, null, 0));
         }
+        boolean isGreeting = hello.getPurpose() == Hello.Purpose.GREETING;
+        if (!isGreeting) {
+            // Before the check of the password, which a client that retries would otherwise cost again and again.
+            if (!capacity.tryAdmit(
+                    channel,
+                    (long) limits.maxConnections() + ClientPurpose.of(hello).reserve())) {
+                return CompletableFuture.completedFuture(tooMany(host, hello));
+            }
+            Listener.exempt(channel);
+        }
         CompletableFuture<RaftService> service;
         try {
             service = serviceFor(hello, channel);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(refuse(host, HelloReply.Verdict.MALFORMED, e.getMessage()));
         }
-        BiFunction<RaftService, Throwable, Decision> decision =
-                (found, failure) -> failure == null ? accept(host, reply, channel, found) : refuse(host, failure);
+        BiFunction<RaftService, Throwable, Decision> decision = (found, failure) -> {
+            if (failure != null) {
+                return refuse(host, failure);
+            }
+            HelloReply welcome =
+                    reply.toBuilder().setLastIndex(lastIndex.getAsLong()).build();
+            return isGreeting ? new Decision(host, welcome, null, 0) : accept(host, welcome, channel, found);
+        };
         // The check of a password ends on another thread.
         return service.isDone() ? service.handle(decision) : service.handleAsync(decision, channel.eventLoop());
+    }
+
+    private Decision tooMany(String host, Hello hello) {
+        String reason = "node " + self.nodeId() + " has reached its limit of " + limits.maxConnections()
+                + " client connections (network.max_connections, by default derived from the heap and the limit of open files);"
+                + " a retry can succeed when other clients have disconnected";
+        HelloReply reply = Handshake.refuse(self, HelloReply.Verdict.TOO_MANY_CLIENTS, reason);
+        if (!hello.getBootId().isEmpty() && hello.getGroup().isEmpty()) {
+            // A client of a preview. The first one shows the reason only with a verdict that it knows.
+            reply = reply.toBuilder()
+                    .setVerdict(HelloReply.Verdict.WRONG_KIND)
+                    .clearClientAddress()
+                    .build();
+        }
+        return new Decision(host, reply, null, 0);
     }
 
     private CompletableFuture<RaftService> serviceFor(Hello hello, Channel channel) {
@@ -107,16 +141,7 @@ final class ClientGate implements HandshakeAcceptor.Gate {
         connections.put(channel, connection);
         ConnectionPipeline.countOnlyFrames(channel, limits.idleTimeoutMillis());
         channel.closeFuture().addListener(gone -> connections.remove(channel));
-        return new Decision(
-                host,
-                reply.toBuilder().setLastIndex(lastIndex.getAsLong()).build(),
-                connection,
-                limits.maxFrameBytes());
-    }
-
-    /** The number of connected clients. */
-    int connections() {
-        return connections.size();
+        return new Decision(host, reply, connection, limits.maxFrameBytes());
     }
 
     /** Accepts no more requests. Each connection closes when its responses are sent, at the latest after the close timeout. */

@@ -43,7 +43,9 @@ final class Greeting implements HandshakeDialer.Outcome {
     private void connect(
             HostAndPort address, InetAddress host, ServiceConnectionLimits limits, Tls tls, EventLoop loop) {
         ProtocolVersions versions = ProtocolVersions.CURRENT;
-        Hello hello = Handshake.clientHello("", "", Optional.empty(), versions);
+        Hello hello = Handshake.clientHello("", "", Optional.empty(), versions).toBuilder()
+                .setPurpose(Hello.Purpose.GREETING)
+                .build();
         HandshakeDialer handshake =
                 new HandshakeDialer(hello, versions, limits.maxFrameBytes(), limits.handshakeTimeoutMillis(), this);
         try {

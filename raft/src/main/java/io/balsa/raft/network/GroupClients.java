@@ -32,7 +32,6 @@ public final class GroupClients {
             "this server replicates an application's own state, and takes no clients of a coordination cluster";
 
     private final NodeIdentity self;
-    private final ServiceLimits limits;
     private final ClientGate gate;
     private final Map<String, RaftService> services = new ConcurrentHashMap<>();
     private final String whyNoOthers;
@@ -43,27 +42,33 @@ public final class GroupClients {
      * @param self the same as for the transport
      */
     public GroupClients(NodeIdentity self, ServiceLimits limits) {
-        this(self, limits, GROUPS_ONLY);
+        this(self, limits, new RefusalLog(LOG));
+    }
+
+    /** @param capacity shared with the other ports of the server */
+    public GroupClients(NodeIdentity self, ServiceLimits limits, ClientCapacity capacity) {
+        this(self, limits, capacity, GROUPS_ONLY);
     }
 
     /** @param whyNoOthers the reason for refusing clients that name no group */
-    public GroupClients(NodeIdentity self, ServiceLimits limits, String whyNoOthers) {
-        this(self, limits, whyNoOthers, new RefusalLog(LOG));
+    public GroupClients(NodeIdentity self, ServiceLimits limits, ClientCapacity capacity, String whyNoOthers) {
+        this(self, limits, capacity, whyNoOthers, new RefusalLog(LOG));
     }
 
     GroupClients(NodeIdentity self, ServiceLimits limits, RefusalLog refusals) {
-        this(self, limits, GROUPS_ONLY, refusals);
+        this(self, limits, ClientCapacity.ofThisProcess(Tls.NONE), GROUPS_ONLY, refusals);
     }
 
-    private GroupClients(NodeIdentity self, ServiceLimits limits, String whyNoOthers, RefusalLog refusals) {
+    private GroupClients(
+            NodeIdentity self, ServiceLimits limits, ClientCapacity capacity, String whyNoOthers, RefusalLog refusals) {
         this.self = Objects.requireNonNull(self, "self");
-        this.limits = Objects.requireNonNull(limits, "limits");
         this.whyNoOthers = Objects.requireNonNull(whyNoOthers, "whyNoOthers");
         this.gate = new ClientGate(
                 self,
                 TlsPort.FOR_NODES,
                 hello -> service(hello.getGroup()),
                 limits,
+                capacity,
                 ProtocolVersions.CURRENT,
                 refusals);
     }
@@ -83,19 +88,9 @@ public final class GroupClients {
         services.remove(group);
     }
 
-    int maxConnections() {
-        return limits.maxConnections();
-    }
-
     CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {
         if (hello.getGroup().isEmpty()) {
             return refuse(channel, HelloReply.Verdict.WRONG_KIND, whyNoOthers);
-        }
-        if (gate.connections() >= limits.maxConnections()) {
-            return refuse(
-                    channel,
-                    HelloReply.Verdict.TOO_MANY_CLIENTS,
-                    "this server already has " + limits.maxConnections() + " client connections, which is its limit");
         }
         return gate.decide(hello, channel);
     }

@@ -37,7 +37,7 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
      *
      * @param peer the other side, for the log: a node id or a host
      * @param reply is sent to the other side
-     * @param handler receives the frames after the handshake; null if the connection is refused
+     * @param handler receives the frames after the handshake; null if the connection closes after the reply
      * @param maxFrameBytes the largest of these frames
      */
     record Decision(String peer, HelloReply reply, ChannelHandler handler, int maxFrameBytes) {}
@@ -120,7 +120,7 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void answer(ChannelHandlerContext context, Decision decision) {
         ByteBuf reply = Frames.encode(context.alloc(), decision.reply());
-        if (decision.reply().getVerdict() == HelloReply.Verdict.WELCOME) {
+        if (decision.handler() != null) {
             context.pipeline().get(FrameDecoder.class).setMaxFrameBytes(decision.maxFrameBytes());
             context.writeAndFlush(reply);
             context.pipeline().replace(this, null, decision.handler());
@@ -129,7 +129,7 @@ final class HandshakeAcceptor extends SimpleChannelInboundHandler<ByteBuf> {
             HelloReply.Verdict verdict = decision.reply().getVerdict();
             boolean isShownTheWay = verdict == HelloReply.Verdict.WRONG_KIND
                     && !decision.reply().getClientAddress().isEmpty();
-            if (!isShownTheWay) {
+            if (verdict != HelloReply.Verdict.WELCOME && !isShownTheWay) {
                 refusals.warn(
                         decision.peer(),
                         verdict.name(),

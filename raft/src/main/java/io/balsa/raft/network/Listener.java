@@ -10,43 +10,50 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.AttributeKey;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A port that accepts a limited number of TCP connections, of servers or clients. {@link Dialer} opens them. */
+/**
+ * A port that accepts a limited number of TCP connections, of servers or clients. {@link Dialer} opens them. Further connections wait in the
+ * kernel in the order of their arrival, so clients that are rejected and retry can't keep others from their handshake.
+ */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Listener {
-    private static final int BACKLOG = 256;
+    private static final int BACKLOG = 4_096;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
-    private final NetworkThreads threads;
-    private final Channel server;
-    private final ChannelGroup connections;
+    /** Of each connection that counts for the limit of its port. */
+    private static final AttributeKey<Listener> COUNTED_BY = AttributeKey.valueOf(Listener.class, "COUNTED_BY");
 
-    private Listener(NetworkThreads threads, Channel server, ChannelGroup connections) {
+    private final NetworkThreads threads;
+    private final ChannelGroup connections;
+    private final int maxConnections;
+    private volatile Channel server;
+    // Guarded by this.
+    private int counted;
+
+    private Listener(NetworkThreads threads, int maxConnections) {
         this.threads = threads;
-        this.server = server;
-        this.connections = connections;
+        this.connections = new DefaultChannelGroup(threads.nextLoop(), true);
+        this.maxConnections = maxConnections;
     }
 
     /**
      * Opens a port. Connections wait in the kernel until {@link #accept}.
      *
+     * @param maxConnections not counting those that are {@linkplain #exempt exempt}
      * @param initializer adds the handlers of a connection, see {@link ConnectionPipeline}
      * @throws UncheckedIOException if the address is in use or belongs to another machine; its message names the address
      */
     static Listener open(
-            NetworkThreads threads,
-            HostAndPort bind,
-            int maxConnections,
-            RefusalLog refusals,
-            Consumer<SocketChannel> initializer) {
-        ChannelGroup connections = new DefaultChannelGroup(threads.nextLoop(), true);
+            NetworkThreads threads, HostAndPort bind, int maxConnections, Consumer<SocketChannel> initializer) {
+        Listener listener = new Listener(threads, maxConnections);
         InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
         if (address.isUnresolved()) {
             throw cannotListen(bind, new BindException("unknown host " + bind.host()));
@@ -63,17 +70,7 @@ final class Listener {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        connections.add(channel);
-                        if (connections.size() > maxConnections) {
-                            String host = HandshakeAcceptor.hostOf(channel);
-                            refusals.warn(
-                                    host,
-                                    "TOO_MANY",
-                                    "closed a connection of " + host + ": there are " + maxConnections
-                                            + " connections already");
-                            channel.close();
-                            return;
-                        }
+                        listener.add(channel);
                         initializer.accept(channel);
                     }
                 });
@@ -81,7 +78,28 @@ final class Listener {
         if (!bound.isSuccess()) {
             throw cannotListen(bind, bound.cause());
         }
-        return new Listener(threads, bound.channel(), connections);
+        listener.server = bound.channel();
+        return listener;
+    }
+
+    private void add(Channel channel) {
+        connections.add(channel);
+        channel.attr(COUNTED_BY).set(this);
+        count(1);
+        channel.closeFuture().addListener(closed -> exempt(channel));
+    }
+
+    /** Stops counting a connection for the limit of its port, since another limit counts it. */
+    static void exempt(Channel channel) {
+        Listener listener = channel.attr(COUNTED_BY).getAndSet(null);
+        if (listener != null) {
+            listener.count(-1);
+        }
+    }
+
+    private synchronized void count(int change) {
+        counted += change;
+        server.config().setAutoRead(counted < maxConnections);
     }
 
     private static UncheckedIOException cannotListen(HostAndPort bind, Throwable cause) {

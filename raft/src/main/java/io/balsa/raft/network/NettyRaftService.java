@@ -159,7 +159,9 @@ public final class NettyRaftService implements RaftConnection {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         this.loop = threads.nextLoop();
-        Hello hello = Handshake.clientHello(cluster.wantedId(), group, credentials, versions);
+        Hello hello = Handshake.clientHello(cluster.wantedId(), group, credentials, versions).toBuilder()
+                .setPurpose(limits.purpose().inHello())
+                .build();
         this.connection = new ServerConnection(
                 address, cluster, hello, credentials, limits, versions, tls, threads, loop, !group.isEmpty());
     }

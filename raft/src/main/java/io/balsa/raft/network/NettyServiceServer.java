@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
  * ClientConnection} for the way of a request. Thread-safe.
  */
 public final class NettyServiceServer implements AutoCloseable {
+    /** Connections whose handshake is in flight. Further ones wait in the kernel. */
+    static final int MAX_HANDSHAKES = 256;
+
     private static final Logger LOG = LoggerFactory.getLogger(NettyServiceServer.class);
 
     private final ServiceLimits limits;
@@ -38,11 +41,27 @@ public final class NettyServiceServer implements AutoCloseable {
 
     /** Opens the port, which may demand TLS, with a thread of its own. */
     public NettyServiceServer(NodeIdentity self, HostAndPort bind, RaftService service, ServiceLimits limits, Tls tls) {
+        this(self, bind, service, limits, ClientCapacity.ofThisProcess(tls), tls);
+    }
+
+    /**
+     * Opens one of several ports of a server, with a thread of its own.
+     *
+     * @param capacity shared with the other ports
+     */
+    public NettyServiceServer(
+            NodeIdentity self,
+            HostAndPort bind,
+            RaftService service,
+            ServiceLimits limits,
+            ClientCapacity capacity,
+            Tls tls) {
         this(
                 self,
                 bind,
                 service,
                 limits,
+                capacity,
                 ProtocolVersions.CURRENT,
                 tls,
                 NetworkThreads.ofNode(self.nodeId().value() + "-clients"),
@@ -52,7 +71,16 @@ public final class NettyServiceServer implements AutoCloseable {
     /** Opens the port on shared threads, which this object does not close. */
     public NettyServiceServer(
             NodeIdentity self, HostAndPort bind, RaftService service, ServiceLimits limits, NetworkThreads threads) {
-        this(self, bind, service, limits, ProtocolVersions.CURRENT, Tls.NONE, threads, false);
+        this(
+                self,
+                bind,
+                service,
+                limits,
+                ClientCapacity.ofThisProcess(Tls.NONE),
+                ProtocolVersions.CURRENT,
+                Tls.NONE,
+                threads,
+                false);
     }
 
     NettyServiceServer(
@@ -60,6 +88,7 @@ public final class NettyServiceServer implements AutoCloseable {
             HostAndPort bind,
             RaftService service,
             ServiceLimits limits,
+            ClientCapacity capacity,
             ProtocolVersions versions,
             Tls tls,
             NetworkThreads threads,
@@ -69,9 +98,9 @@ public final class NettyServiceServer implements AutoCloseable {
         this.tls = Objects.requireNonNull(tls, "tls");
         this.threads = threads;
         this.ownsThreads = ownsThreads;
-        this.gate = new ClientGate(self, TlsPort.FOR_CLIENTS, hello -> service, limits, versions, refusals);
+        this.gate = new ClientGate(self, TlsPort.FOR_CLIENTS, hello -> service, limits, capacity, versions, refusals);
         try {
-            this.listener = Listener.open(threads, bind, limits.maxConnections(), refusals, this::initialize);
+            this.listener = Listener.open(threads, bind, MAX_HANDSHAKES, this::initialize);
             listener.accept();
         } catch (RuntimeException e) {
             if (ownsThreads) {

@@ -153,8 +153,7 @@ final class PeerConnections {
     /** Opens the port, if it is not open. Connections wait in the kernel until {@link #begin}. */
     synchronized void listen() {
         if (listener == null) {
-            int maxConnections = limits.maxConnections() + (clients == null ? 0 : clients.maxConnections());
-            listener = Listener.open(threads, bind, maxConnections, refusals, this::initialize);
+            listener = Listener.open(threads, bind, limits.maxConnections(), this::initialize);
         }
     }
 

@@ -45,6 +45,9 @@ final class ServerConnection {
     /** For this time, a server of another cluster gets nothing from this client. It may join the right cluster later. */
     private static final long OTHER_CLUSTER_MILLIS = 1_000;
 
+    /** For this time, a server at its limit of connections is left alone. Each attempt costs it a handshake. */
+    private static final long SERVER_FULL_MILLIS = 500;
+
     private static final ClientRequestFrame KEEP_ALIVE = ClientRequestFrame.newBuilder()
             .setKeepAlive(ClientRequestFrame.KeepAlive.getDefaultInstance())
             .build();
@@ -382,7 +385,8 @@ final class ServerConnection {
             if (channel == dialled) {
                 channel = null;
                 refusals.warn(address.toString(), reason, "can't use " + address + ": " + text);
-                failed(text);
+                boolean isFull = reason.equals(HelloReply.Verdict.TOO_MANY_CLIENTS.name());
+                failed(text, isFull ? SERVER_FULL_MILLIS : limits.retryMillis());
             }
         }
     }

@@ -9,6 +9,7 @@ package io.balsa.raft.network;
  * @param handshakeTimeoutMillis the server must answer the handshake within this time
  * @param keepAliveMillis the time between two keep-alives. A connection closes when nothing arrives for three times this time
  * @param retryMillis for this time after a failed attempt to connect, requests fail at once
+ * @param purpose decides which limit of connections the server applies
  */
 public record ServiceConnectionLimits(
         int maxFrameBytes,
@@ -16,7 +17,8 @@ public record ServiceConnectionLimits(
         long connectTimeoutMillis,
         long handshakeTimeoutMillis,
         long keepAliveMillis,
-        long retryMillis) {
+        long retryMillis,
+        ClientPurpose purpose) {
     /** The default limits. */
     public static final ServiceConnectionLimits DEFAULT =
             new ServiceConnectionLimits(4 << 20, 5_000, 2_000, 5_000, 5_000, 50);
@@ -37,6 +39,24 @@ public record ServiceConnectionLimits(
         }
     }
 
+    /** The limits of an application's client. */
+    public ServiceConnectionLimits(
+            int maxFrameBytes,
+            long requestTimeoutMillis,
+            long connectTimeoutMillis,
+            long handshakeTimeoutMillis,
+            long keepAliveMillis,
+            long retryMillis) {
+        this(
+                maxFrameBytes,
+                requestTimeoutMillis,
+                connectTimeoutMillis,
+                handshakeTimeoutMillis,
+                keepAliveMillis,
+                retryMillis,
+                ClientPurpose.APPLICATION);
+    }
+
     /**
      * The same limits with another timeout for requests. The handshake gets at most half of it, so that a client can ask another server in
      * time if this one takes connections and does not answer.
@@ -48,12 +68,31 @@ public record ServiceConnectionLimits(
                 connectTimeoutMillis,
                 Math.min(handshakeTimeoutMillis, Math.max(SHORTEST_HANDSHAKE_MILLIS, millis / 2)),
                 keepAliveMillis,
-                retryMillis);
+                retryMillis,
+                purpose);
     }
 
     /** The same limits with another timeout for connecting. */
     public ServiceConnectionLimits withConnectTimeoutMillis(long millis) {
         return new ServiceConnectionLimits(
-                maxFrameBytes, requestTimeoutMillis, millis, handshakeTimeoutMillis, keepAliveMillis, retryMillis);
+                maxFrameBytes,
+                requestTimeoutMillis,
+                millis,
+                handshakeTimeoutMillis,
+                keepAliveMillis,
+                retryMillis,
+                purpose);
+    }
+
+    /** The same limits for a client with another purpose. */
+    public ServiceConnectionLimits withPurpose(ClientPurpose other) {
+        return new ServiceConnectionLimits(
+                maxFrameBytes,
+                requestTimeoutMillis,
+                connectTimeoutMillis,
+                handshakeTimeoutMillis,
+                keepAliveMillis,
+                retryMillis,
+                other);
     }
 }

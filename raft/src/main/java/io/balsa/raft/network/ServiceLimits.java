@@ -4,7 +4,7 @@ package io.balsa.raft.network;
  * The limits of a {@link NettyServiceServer}.
  *
  * @param maxFrameBytes the largest request, and the largest response
- * @param maxConnections the number of clients, including those that have not finished their handshake
+ * @param maxConnections the number of clients at all ports that share a {@link ClientCapacity}; see {@link ClientPurpose} for the reserves beyond it
  * @param maxRequestsPerConnection the number of unanswered requests of one client, for each {@link RequestKind}. Waiting reads count too
  * @param maxRequestBytes the size of the unanswered requests of all clients together. Requests that keep sessions alive have a second
  *     limit of the same size
@@ -37,5 +37,18 @@ public record ServiceLimits(
             throw new IllegalArgumentException(
                     "timeouts must be positive, and closeTimeoutMillis must not be negative");
         }
+    }
+
+    /** The same limits with another number of clients. */
+    public ServiceLimits withMaxConnections(int max) {
+        return new ServiceLimits(
+                maxFrameBytes,
+                max,
+                maxRequestsPerConnection,
+                maxRequestBytes,
+                maxUnsentBytes,
+                handshakeTimeoutMillis,
+                idleTimeoutMillis,
+                closeTimeoutMillis);
     }
 }

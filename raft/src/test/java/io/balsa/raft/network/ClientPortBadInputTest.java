@@ -123,12 +123,13 @@ class ClientPortBadInputTest extends BadInputContract {
             second.greet(goodHello(""));
             for (int i = 0; i < 3; i++) {
                 try (RawConnection third = new RawConnection(small.port())) {
+                    assertThat(third.greet(goodHello("")).getVerdict()).isEqualTo(HelloReply.Verdict.TOO_MANY_CLIENTS);
                     third.awaitClosed();
                 }
             }
             exchange(first);
             exchange(second);
-            assertThat(warnings.messages()).singleElement().asString().contains("there are 2 connections already");
+            assertThat(warnings.messages()).singleElement().asString().contains("its limit of 2 client connections");
         }
     }
 

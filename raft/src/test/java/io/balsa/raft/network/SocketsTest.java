@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 class SocketsTest {
     @AutoClose
@@ -62,11 +61,6 @@ class SocketsTest {
     }
 
     private static Listener open(NetworkThreads threads, int port) {
-        return Listener.open(
-                threads,
-                new HostAndPort("127.0.0.1", port),
-                1,
-                new RefusalLog(LoggerFactory.getLogger(SocketsTest.class)),
-                channel -> {});
+        return Listener.open(threads, new HostAndPort("127.0.0.1", port), 1, channel -> {});
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.network.ClientCluster;
+import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
@@ -79,6 +80,7 @@ public final class Cluster {
 
     /**
      * Connects to the nodes of one cluster, as the user and by the files for TLS that the options name. Each connection must be closed.
+     * These are an operator's connections, for which a node has a reserve.
      *
      * @param threads of the connections
      */
@@ -86,14 +88,16 @@ public final class Cluster {
         Tls connections = Tls.open(tls.options());
         Optional<Credentials> credentials = user.credentials();
         ClientCluster one = ClientCluster.of("", endpoints(), limits, connections, threads);
-        return address -> new NettyRaftService(address, one, limits, connections, credentials, threads);
+        return address -> new NettyRaftService(
+                address, one, limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
     }
 
     /** Like {@link #connector}, for questions to each node, whatever its cluster is. */
     Function<HostAndPort, NettyRaftService> connectorToAny(ServiceConnectionLimits limits, NetworkThreads threads) {
         Tls connections = Tls.open(tls.options());
         Optional<Credentials> credentials = user.credentials();
-        return address -> new NettyRaftService(address, "", limits, connections, credentials, threads);
+        return address -> new NettyRaftService(
+                address, "", limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
     }
 
     /** Whether connections have neither TLS nor a user. */

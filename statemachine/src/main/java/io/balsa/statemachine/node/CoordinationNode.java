@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -292,6 +293,7 @@ public final class CoordinationNode implements AutoCloseable {
         boolean daemon;
         String clientHost = "";
         int clientPort;
+        OptionalInt maxConnections = OptionalInt.empty();
         boolean restoringLostMembers;
         long maxStateBytes =
                 MemoryBudget.defaultStateBytes(HeapBounds.ofThisProcess().heapBytes());
@@ -471,6 +473,21 @@ public final class CoordinationNode implements AutoCloseable {
          */
         public Builder clientPort(int port) {
             this.clientPort = port;
+            return this;
+        }
+
+        /**
+         * How many clients may connect to this node. Further ones are rejected; operators and other members have a reserve. The default is
+         * as many as fit into the memory budget. The node lowers the number to what the process's limit of open files allows, and
+         * {@link NodeStatus#connections} has the result.
+         *
+         * @throws IllegalArgumentException if it is less than 1
+         */
+        public Builder maxConnections(int max) {
+            if (max < 1) {
+                throw new IllegalArgumentException("the limit of client connections must be at least 1, not " + max);
+            }
+            this.maxConnections = OptionalInt.of(max);
             return this;
         }
 

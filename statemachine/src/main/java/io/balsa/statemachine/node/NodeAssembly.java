@@ -8,9 +8,11 @@ import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.NettyServiceServer;
 import io.balsa.raft.network.NettyTransport;
+import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
@@ -60,11 +62,16 @@ final class NodeAssembly {
 
     private CoordinationNode start(NodeParts parts, RaftOptions options, TransportLimits limits, Tls tls) {
         LateService service = new LateService();
+        ClientCapacity capacity = new ClientCapacity(memory, tls);
+        ServiceLimits clientLimits = HeapBounds.ofThisProcess()
+                .serviceLimits()
+                .withMaxConnections(capacity.maxConnections(description.maxConnections));
         CoordinationStateMachine stateMachine = CoordinationStateMachine.within(memory);
         description.story.ifPresent(stateMachine::tell);
         CommandGate commands = new CommandGate(id, service, stateMachine, memory, status -> status.withMemory(
                         MemoryReport.of(memory, stateMachine.heapUse()))
-                .withCertificate(lifeOfCertificate(tls)));
+                .withCertificate(lifeOfCertificate(tls))
+                .withConnections(capacity.connections(clientLimits.maxConnections())));
         RaftService forClients = description.clientService.apply(commands);
         KnownRules rules = new KnownRules(commands, settings.dataDirectory());
         stateMachine.onAccessChange(rules::changed);
@@ -84,11 +91,12 @@ final class NodeAssembly {
                         parts.identity(description.clientPort == 0 ? "" : address(clientHost, description.clientPort)),
                         new HostAndPort(settings.listenAddress(self).host(), description.clientPort),
                         gate,
-                        HeapBounds.ofThisProcess().serviceLimits(),
+                        clientLimits,
+                        capacity,
                         tls));
         String clientAddress = address(clientHost, server.port());
         NettyTransport transport = parts.connect(clientAddress, members, limits, tls);
-        serveMembers(transport, parts.identity(clientAddress), gate);
+        serveMembers(transport, parts.identity(clientAddress), gate, clientLimits, capacity);
         transport.setMaxStateBytes(description.maxStateBytes);
         transport.setCommandFormat(FormatVersions.COMMAND);
         RaftNode node = parts.start(builder -> builder.transport(description.transport.apply(transport))
@@ -132,10 +140,16 @@ final class NodeAssembly {
      * Accepts the sessions of other members on the port for members, where they need no user. A client port that changes with each start
      * may also be behind a firewall.
      */
-    private void serveMembers(NettyTransport transport, NodeIdentity self, RaftService service) {
+    private void serveMembers(
+            NettyTransport transport,
+            NodeIdentity self,
+            RaftService service,
+            ServiceLimits limits,
+            ClientCapacity capacity) {
         GroupClients members = new GroupClients(
                 self,
-                HeapBounds.ofThisProcess().serviceLimits(),
+                limits,
+                capacity,
                 "this is the port for the other servers; clients connect to " + self.clientAddress());
         members.begin(NodeSessions.GROUP, service);
         transport.serve(members);

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
@@ -193,8 +194,9 @@ final class NodeSessions implements AutoCloseable {
             threads = NetworkThreads.create(node.id() + "-sessions", 1);
         }
         NetworkThreads network = threads;
-        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(
-                options.requestTimeout().toMillis());
+        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
+                .withRequestTimeoutMillis(options.requestTimeout().toMillis())
+                .withPurpose(ClientPurpose.MEMBER);
         RaftClient client = RaftClient.builder()
                 .name(node.id().value())
                 .service(clientAddress, check.apply(service))

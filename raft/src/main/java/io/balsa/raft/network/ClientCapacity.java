@@ -1,0 +1,89 @@
+package io.balsa.raft.network;
+
+import io.balsa.raft.port.ConnectionCounts;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
+import io.netty.channel.Channel;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the clients of all ports of one server use together: connections, and memory for requests and responses. Thread-safe. */
+public final class ClientCapacity {
+    /** The heap of an idle connection without TLS. It has no direct memory. */
+    public static final int CONNECTION_BYTES = 2_800;
+
+    /** The heap of an idle connection with TLS. */
+    public static final int TLS_CONNECTION_BYTES = 16_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientCapacity.class);
+
+    private final MemoryShare connectionMemory;
+    private final int connectionBytes;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicLong rejected = new AtomicLong();
+
+    /** @param tls of the ports, which decides what a connection costs */
+    public ClientCapacity(MemoryBudget memory, Tls tls) {
+        this.connectionMemory = memory.share(MemoryBudget.Use.CONNECTIONS);
+        this.connectionBytes = tls.context().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+    }
+
+    /** For a port that has the heap of this process to itself. */
+    static ClientCapacity ofThisProcess(Tls tls) {
+        return new ClientCapacity(MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()), tls);
+    }
+
+    /** How many connections fit into their share of the memory. An eighth of it is left for operators, members and the HTTP port. */
+    public int connectionsByMemory() {
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, connectionMemory.limitBytes() / 8 * 7 / connectionBytes));
+    }
+
+    /**
+     * The limit of client connections in this process. It never exceeds what the limit of open files allows.
+     *
+     * @param configured empty for as many as fit into the memory
+     */
+    public int maxConnections(OptionalInt configured) {
+        long descriptors = ProcessLimits.descriptors();
+        int max =
+                Math.min(configured.orElse(connectionsByMemory()), ProcessLimits.connectionsByDescriptors(descriptors));
+        if (max < configured.orElse(0)) {
+            LOG.warn(
+                    "this node accepts {} client connections instead of {}, since its process may open only {} files; raise that limit"
+                            + " (ulimit -n, or LimitNOFILE for systemd)",
+                    max,
+                    configured.orElse(0),
+                    descriptors);
+        }
+        if (max > connectionsByMemory()) {
+            LOG.warn(
+                    "the memory budget has capacity for {} client connections, and {} are allowed; with more, the heap may run out:"
+                            + " raise the heap (-Xmx), or lower network.max_connections",
+                    connectionsByMemory(),
+                    max);
+        }
+        return max;
+    }
+
+    /** The connections of clients now, beside their limit. */
+    public ConnectionCounts connections(int max) {
+        return new ConnectionCounts(connections.get(), max, rejected.get());
+    }
+
+    /** Counts a connection until it closes. Returns false, and counts a rejection, if there are {@code max} already. */
+    boolean tryAdmit(Channel channel, long max) {
+        if (connections.getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
+            rejected.incrementAndGet();
+            return false;
+        }
+        connectionMemory.charge(connectionBytes);
+        channel.closeFuture().addListener(closed -> {
+            connectionMemory.release(connectionBytes);
+            connections.decrementAndGet();
+        });
+        return true;
+    }
+}

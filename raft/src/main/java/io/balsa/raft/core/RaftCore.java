@@ -100,6 +100,18 @@ public final class RaftCore {
         return server.configuration();
     }
 
+    /**
+     * The configuration for the transport, which rejects removed servers. It is {@link #configuration()}, but the joint
+     * configuration until its successor is known to be committed: until then, an outgoing voter may be the only server that
+     * can win an election (thesis, section 4.2.2).
+     */
+    public Configuration transportConfiguration() {
+        RaftLog log = server.log;
+        boolean isEndingJoint = log.configurationIndex() > log.commitIndex()
+                && log.configurationBefore().isJoint();
+        return isEndingJoint ? log.configurationBefore() : log.configuration();
+    }
+
     /** Whether this server was removed from the group and knows that the removal is committed. */
     public boolean isRemoved() {
         return server.configuration().removed().contains(server.self)

@@ -99,6 +99,18 @@ class PaperMembershipTest {
     }
 
     @Test
+    @DisplayName("4.2.2: The others stay connected to an outgoing voter until they know that its removal is committed.")
+    void theTransportKeepsAnOutgoingVoterUntilItsRemovalIsCommitted() {
+        change(n1, new MembershipChange.Remove(N3));
+        exchange(n1, n2);
+        exchange(n1, n2);
+        assertThat(n2.core().configuration().removed()).containsExactly(N3);
+        assertThat(n2.core().transportConfiguration().members()).contains(N3);
+        cluster.settle();
+        assertThat(n2.core().transportConfiguration().removed()).containsExactly(N3);
+    }
+
+    @Test
     @Tag("case-44")
     @DisplayName(
             "4.2.2: A server may campaign although it is not in its latest configuration, until that configuration is"

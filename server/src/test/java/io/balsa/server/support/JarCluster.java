@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** A cluster of processes on loopback, each with its own data directory: nodes {@code n1}, {@code n2}, … */
@@ -35,6 +36,9 @@ public final class JarCluster implements AutoCloseable {
     private Optional<FaultyNetwork> network = Optional.empty();
     private int snapshotEntries = 100_000;
     private Map<String, String> otherClusters = Map.of();
+    private final Map<String, Integer> httpPorts = new HashMap<>();
+    private Supplier<List<String>> flags = ClassArchive::flags;
+    private String moreConfiguration = "";
 
     private JarCluster(Path directory, int size) {
         this.directory = directory;
@@ -107,6 +111,22 @@ public final class JarCluster implements AutoCloseable {
         logStorages.put(id, kind);
     }
 
+    /** Gives all nodes an HTTP port and the collector of an installation, from their next start on. */
+    public void runAsInstalled() {
+        ids().forEach(id -> httpPorts.put(id, LocalPorts.free()));
+        flags = () -> List.of("-XX:-UseSerialGC", "-XX:+UseG1GC");
+    }
+
+    /** The address of a node's HTTP port; see {@link #runAsInstalled}. */
+    public String httpAddress(String id) {
+        return "127.0.0.1:" + httpPorts.get(id);
+    }
+
+    /** Adds sections of YAML to the configuration of all nodes, from their next start on. */
+    public void addConfiguration(String yaml) {
+        moreConfiguration += yaml;
+    }
+
     /** Encrypts the data of a node from its next start on. */
     public void encrypt(String id) {
         encrypting.add(id);
@@ -162,6 +182,10 @@ public final class JarCluster implements AutoCloseable {
             yaml.append("transactions:\n  clusters:\n");
             otherClusters.forEach((name, addresses) -> yaml.append("    " + name + ": \"" + addresses + "\"\n"));
         }
+        if (httpPorts.containsKey(id)) {
+            yaml.append("monitoring:\n  metrics:\n    endpoints: [\"" + httpAddress(id) + "\"]\n");
+        }
+        yaml.append(moreConfiguration);
         try {
             return Files.writeString(directory.resolve(id + ".yaml"), yaml);
         } catch (IOException e) {
@@ -175,7 +199,7 @@ public final class JarCluster implements AutoCloseable {
         List<String> arguments = List.of("serve", "--config", configure(id).toString());
         JarProcess process = programs.containsKey(id)
                 ? JarProcess.startProgram(directory, Map.of(), wrapper, programs.get(id), arguments)
-                : JarProcess.start(directory, Map.of(), wrapper, arguments);
+                : JarProcess.start(directory, Map.of(), wrapper, flags.get(), arguments);
         running.put(id, process);
         return process;
     }

@@ -1,7 +1,6 @@
 package io.balsa.statemachine;
 
 import io.balsa.statemachine.proto.ServiceEvent;
-import io.balsa.statemachine.proto.SnapshotRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +12,11 @@ import java.util.Map;
  * indexes.
  */
 final class EventHistory {
-    /** The heap of an event without its service instance. */
-    private static final int EVENT_HEAP_BYTES = 120;
-
     private final StateMachineLimits limits;
-    private final StateTable<Long, List<ServiceEvent>> byIndex = StateTable.sorted();
+    private final StateTable<Long, List<StoredEvent>> byIndex = StateTable.sorted();
     private long droppedThrough;
     private int count;
+    private int failingChecks;
     private long bytes;
     private long heapBytes;
 
@@ -36,30 +33,31 @@ final class EventHistory {
             return;
         }
         // Only the list of the current entry grows, and no snapshot has that one.
-        List<ServiceEvent> ofEntry = byIndex.get(event.getIndex());
+        List<StoredEvent> ofEntry = byIndex.get(event.getIndex());
         if (ofEntry == null) {
             ofEntry = new ArrayList<>(1);
             byIndex.put(event.getIndex(), ofEntry);
         }
-        ofEntry.add(event);
-        count++;
-        bytes += event.getSerializedSize();
-        heapBytes += heapBytesOf(event);
+        StoredEvent stored = StoredEvent.of(event);
+        ofEntry.add(stored);
+        count(stored, 1);
         while (count > limits.of(StateLimit.EVENTS) || bytes > limits.of(StateLimit.EVENT_BYTES)) {
             dropOldest();
         }
     }
 
     private void dropOldest() {
-        Map.Entry<Long, List<ServiceEvent>> oldest =
-                byIndex.entries().iterator().next();
+        Map.Entry<Long, List<StoredEvent>> oldest = byIndex.entries().iterator().next();
         byIndex.remove(oldest.getKey());
         droppedThrough = oldest.getKey();
-        for (ServiceEvent event : oldest.getValue()) {
-            count--;
-            bytes -= event.getSerializedSize();
-            heapBytes -= heapBytesOf(event);
-        }
+        oldest.getValue().forEach(event -> count(event, -1));
+    }
+
+    private void count(StoredEvent event, int sign) {
+        count += sign;
+        failingChecks += event.isFailingCheck() ? sign : 0;
+        bytes += (long) sign * event.encoded().size();
+        heapBytes += sign * event.heapBytes();
     }
 
     /** Whether all events after this index are stored. */
@@ -73,20 +71,14 @@ final class EventHistory {
     }
 
     /** The events after this index, in one list for each index; a view. */
-    Iterable<List<ServiceEvent>> after(long index) {
+    Iterable<List<StoredEvent>> after(long index) {
         return byIndex.from(index, false);
-    }
-
-    /** All events, in their order. */
-    List<ServiceEvent> all() {
-        return byIndex.values().stream().flatMap(List::stream).toList();
     }
 
     /** Fixes the current events for a snapshot. */
     SnapshotSection cut() {
-        return byIndex.cut((index, events) -> events.stream()
-                .map(event -> SnapshotRecord.newBuilder().setEvent(event).build())
-                .toList());
+        return byIndex.cut(
+                (index, events) -> events.stream().map(SnapshotRecords::of).toList());
     }
 
     int size() {
@@ -97,12 +89,12 @@ final class EventHistory {
         return bytes;
     }
 
-    /** Counts each instance in full, although the registry may share it: later it may be only here. */
-    long heapBytes() {
-        return heapBytes;
+    /** Whether any event has an instance whose health check fails. */
+    boolean hasFailingCheck() {
+        return failingChecks > 0;
     }
 
-    private static long heapBytesOf(ServiceEvent event) {
-        return EVENT_HEAP_BYTES + ServiceRegistry.heapBytesOf(event.getService());
+    long heapBytes() {
+        return heapBytes;
     }
 }

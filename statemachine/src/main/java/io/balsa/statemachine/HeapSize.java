@@ -12,8 +12,13 @@ final class HeapSize {
 
     private HeapSize() {}
 
-    /** The heap of a string. Characters beyond Latin-1 take one byte more, which is ignored: names are short. */
+    /** The heap of a string. One character beyond Latin-1 makes all of its characters take two bytes. */
     static long of(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xFF) {
+                return TEXT + 2L * text.length();
+            }
+        }
         return TEXT + text.length();
     }
 }

@@ -15,12 +15,12 @@ import io.balsa.statemachine.proto.GetSession;
 import io.balsa.statemachine.proto.ListServices;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.RegisteredService;
-import io.balsa.statemachine.proto.ServiceEvent;
 import io.balsa.statemachine.proto.ServiceEvents;
 import io.balsa.statemachine.proto.ServiceList;
 import io.balsa.statemachine.proto.SessionState;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchServices;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -239,11 +239,12 @@ final class QueryExecutor {
         EventHistory history = state.history();
         boolean isKnown = history.isComplete(query.getSinceIndex());
         long bytes = listBytes;
+        List<StoredEvent> changes = new ArrayList<>();
         if (isKnown) {
-            for (List<ServiceEvent> group : history.after(query.getSinceIndex())) {
-                List<ServiceEvent> events = matching(group, query.getName()).stream()
-                        .filter(event -> query.getOnlyId().isEmpty()
-                                || event.getService().getInstance().getId().equals(query.getOnlyId()))
+            for (List<StoredEvent> group : history.after(query.getSinceIndex())) {
+                List<StoredEvent> events = matching(group, query.getName()).stream()
+                        .filter(event ->
+                                query.getOnlyId().isEmpty() || event.id().equals(query.getOnlyId()))
                         .toList();
                 bytes += sizeOf(events);
                 // A list with changes may be twice as long as other answers. A frame has room for it.
@@ -251,13 +252,13 @@ final class QueryExecutor {
                     isKnown = false;
                     break;
                 }
-                answer.addAllChanges(events);
+                changes.addAll(events);
             }
         }
         if (isKnown) {
-            answer.setHasChanges(true);
+            answer.setHasChanges(true).setUnknownFields(StoredEvent.asField(ServiceList.CHANGES_FIELD_NUMBER, changes));
         } else {
-            answer.clearServices().clearChanges().setIsOutdated(true);
+            answer.clearServices().setIsOutdated(true);
         }
     }
 
@@ -274,41 +275,39 @@ final class QueryExecutor {
         ServiceEvents.Builder answer =
                 ServiceEvents.newBuilder().setThroughIndex(state.clock().index());
         long bytes = 0;
-        for (List<ServiceEvent> group : history.after(query.getAfterIndex())) {
-            long index = group.get(0).getIndex();
-            List<ServiceEvent> events = matching(group, query.getName());
+        List<StoredEvent> found = new ArrayList<>();
+        for (List<StoredEvent> group : history.after(query.getAfterIndex())) {
+            long index = group.get(0).index();
+            List<StoredEvent> events = matching(group, query.getName());
             bytes += sizeOf(events);
-            boolean first = answer.getEventsCount() == 0;
+            boolean first = found.isEmpty();
             if (first && bytes > limits.of(StateLimit.ANSWER_BYTES)) {
                 // The events do not fit into one answer: the client must read the list instead.
                 return Optional.of(compacted(index + 1));
             }
-            if (!first
-                    && (answer.getEventsCount() + events.size() > maxEvents
-                            || bytes > limits.of(StateLimit.ANSWER_BYTES))) {
+            if (!first && (found.size() + events.size() > maxEvents || bytes > limits.of(StateLimit.ANSWER_BYTES))) {
                 answer.setThroughIndex(index - 1);
                 break;
             }
-            answer.addAllEvents(events);
+            found.addAll(events);
         }
-        return answer.getEventsCount() == 0
-                ? Optional.empty()
-                : Optional.of(Answer.newBuilder().setServiceEvents(answer).build());
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        answer.setUnknownFields(StoredEvent.asField(ServiceEvents.EVENTS_FIELD_NUMBER, found));
+        return Optional.of(Answer.newBuilder().setServiceEvents(answer).build());
     }
 
-    private static List<ServiceEvent> matching(List<ServiceEvent> events, String name) {
+    private static List<StoredEvent> matching(List<StoredEvent> events, String name) {
         return name.isEmpty()
                 ? events
-                : events.stream()
-                        .filter(event ->
-                                event.getService().getInstance().getName().equals(name))
-                        .toList();
+                : events.stream().filter(event -> event.name().equals(name)).toList();
     }
 
-    private static long sizeOf(List<ServiceEvent> events) {
+    private static long sizeOf(List<StoredEvent> events) {
         long bytes = 0;
-        for (ServiceEvent event : events) {
-            bytes += event.getSerializedSize();
+        for (StoredEvent event : events) {
+            bytes += event.encoded().size();
         }
         return bytes;
     }

@@ -10,6 +10,7 @@ import io.balsa.statemachine.proto.SnapshotPart;
 import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.SnapshotResult;
 import io.balsa.statemachine.proto.SnapshotSession;
+import java.util.List;
 import java.util.Map;
 
 /** Makes the snapshot records of the state's objects, except for locks ({@link LockRecords}). A record shares values and results with the state. */
@@ -40,7 +41,8 @@ final class SnapshotRecords {
                     case DECISION ->
                         withElements(record, 1 + record.getDecision().getParticipantsCount());
                     case SERVICE -> ServiceRegistry.heapBytesOf(record.getService());
-                    case EVENT -> ServiceRegistry.heapBytesOf(record.getEvent().getService());
+                    // An encoded event, in a set of unknown fields.
+                    case RECORD_NOT_SET -> withElements(record, 2);
                     case PART ->
                         PreparedParts.heapBytesOf(
                                 1, PreparedParts.stepsOf(record.getPart().getPart()), record.getSerializedSize());
@@ -84,6 +86,12 @@ final class SnapshotRecords {
             }
         }
         return SnapshotRecord.newBuilder().setKey(copy).build();
+    }
+
+    static SnapshotRecord of(StoredEvent event) {
+        return SnapshotRecord.newBuilder()
+                .setUnknownFields(StoredEvent.asField(SnapshotRecord.EVENT_FIELD_NUMBER, List.of(event)))
+                .build();
     }
 
     static SnapshotRecord of(CounterKey key, Counter counter) {

@@ -19,7 +19,6 @@ final class StateSnapshot implements StateMachine.Snapshot {
     private final SnapshotSection sessions;
     private final SnapshotSection locks;
     private final SnapshotSection services;
-    private final SnapshotSection events;
 
     /** The oldest format that has everything else. */
     private final int minFormat;
@@ -40,13 +39,12 @@ final class StateSnapshot implements StateMachine.Snapshot {
         sessions = state.sessions().cut();
         locks = state.locks().cut();
         services = state.services().cut();
-        events = state.history().cut();
         sections.addAll(List.of(
                 sessions,
                 locks,
                 services,
                 state.keyValues().cut(),
-                events,
+                state.history().cut(),
                 state.counters().cut(),
                 state.barriers().cut()));
         sections.addAll(state.access().cut());
@@ -71,6 +69,9 @@ final class StateSnapshot implements StateMachine.Snapshot {
         if (!state.access().isEmpty()) {
             return FormatVersions.SNAPSHOT_WITH_USERS;
         }
+        if (state.history().hasFailingCheck()) {
+            return FormatVersions.THIRD;
+        }
         return state.counters().size() > 0 || state.barriers().size() > 0
                 ? FormatVersions.SECOND
                 : FormatVersions.FIRST;
@@ -87,8 +88,8 @@ final class StateSnapshot implements StateMachine.Snapshot {
         if (sessions.anyMatch(record -> !record.getSession().getOwner().isEmpty())) {
             return FormatVersions.SNAPSHOT_WITH_USERS;
         }
-        if (services.anyMatch(record -> record.getService().getIsFailingCheck())
-                || events.anyMatch(record -> record.getEvent().getService().getIsFailingCheck())) {
+        if (minFormat == FormatVersions.THIRD
+                || services.anyMatch(record -> record.getService().getIsFailingCheck())) {
             return FormatVersions.THIRD;
         }
         return minFormat == FormatVersions.SECOND

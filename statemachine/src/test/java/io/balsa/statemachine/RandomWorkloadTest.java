@@ -69,9 +69,10 @@ class RandomWorkloadTest {
         assertThat(modes).containsAll(EnumSet.complementOf(EnumSet.of(LockMode.UNRECOGNIZED)));
         assertThat(passedOn).isGreaterThan(100);
         assertThat(passedOnByTime).isGreaterThan(10);
-        Set<ServiceEvent.Kind> kinds = replica.machine().state().history().all().stream()
-                .map(ServiceEvent::getKind)
-                .collect(Collectors.toSet());
+        Set<ServiceEvent.Kind> kinds =
+                TestReplica.answer(replica.watches("", 0)).getServiceEvents().getEventsList().stream()
+                        .map(ServiceEvent::getKind)
+                        .collect(Collectors.toSet());
         assertThat(kinds)
                 .containsAll(List.of(
                         ServiceEvent.Kind.REGISTERED,

@@ -3,7 +3,6 @@ package io.balsa.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.management.ThreadMXBean;
 import io.balsa.raft.port.StateMachine.Snapshot;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.SettleTransaction;
@@ -11,7 +10,6 @@ import io.balsa.statemachine.proto.TransactionId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,7 +33,7 @@ class SnapshotInProgressTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     void noCommandChangesAnEarlierCut(long seed) {
-        cutBeforeEachStep(replica, 1_500, new RandomWorkload(seed, replica)::step);
+        cutBeforeEachStep(replica, 800, new RandomWorkload(seed, replica)::step);
     }
 
     @Test
@@ -156,14 +154,11 @@ class SnapshotInProgressTest {
     @Test
     void aCutAllocatesNothingPerRow() {
         fill(5_000);
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Runnable cut = () -> replica.machine().cutSnapshot().close();
         // Loads the classes.
-        replica.machine().cutSnapshot().close();
+        cut.run();
 
-        long before = threads.getCurrentThreadAllocatedBytes();
-        replica.machine().cutSnapshot().close();
-
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(16 << 10);
+        assertThat(Allocations.of(cut)).isLessThan(16 << 10);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.balsa.raft.port.MemoryShare;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.AwaitCounter;
 import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.WatchKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +90,35 @@ class StateHeapTest {
         assertThat(replica.machine().heapUse().all() - before).isLessThan(1_000);
         // The last changes always stay, so that no watch misses them.
         assertThat(replica.machine().heapBytes() - before).isGreaterThan(1L << 20);
+    }
+
+    @Test
+    void ofTheServiceHistoryIsCloseToItsEncodedBytes() {
+        TestReplica replica = new TestReplica();
+        TestSession session = replica.open("registrar");
+        ServiceInstance.Builder instance =
+                ServiceInstance.newBuilder().setName("shop").setId("a");
+        for (int entry = 0; entry < 5_000; entry++) {
+            instance.putMetadata(Integer.toString(entry), "");
+        }
+        for (int count = 0; count < 10; count++) {
+            session.registers(instance.build());
+        }
+
+        EventHistory history = replica.machine().state().history();
+        assertThat(history.heapBytes()).isBetween(history.bytes(), history.bytes() + 10_000);
+        assertThat(Allocations.of(() -> replica.watches("shop", 0).join())).isLessThan(10 * history.bytes());
+        assertThat(TestReplica.answer(replica.watches("shop", 0))
+                        .getServiceEvents()
+                        .getEventsList())
+                .hasSize(10)
+                .allMatch(event -> event.getService().getInstance().equals(instance.build()));
+    }
+
+    @Test
+    void countsTwoBytesPerCharacterOfANameBeyondLatin1() {
+        assertThat(HeapSize.of("€" + "a".repeat(499)) - HeapSize.of("é" + "a".repeat(499)))
+                .isEqualTo(500);
     }
 
     @Test

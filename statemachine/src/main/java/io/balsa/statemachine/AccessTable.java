@@ -335,9 +335,13 @@ final class AccessTable {
         deadlines.remove(token);
     }
 
-    /** Ends a token at its deadline. */
+    /** Ends a token at its deadline. {@link #tokensExpired} must follow. */
     void expire(LiveToken token) {
         tokens.remove(token.id());
+    }
+
+    /** Called once for all tokens that an entry has ended, since it looks at all users and tokens. */
+    void tokensExpired() {
         compile();
     }
 

@@ -107,7 +107,7 @@ final class BarrierTable {
     private void add(Arrival arrival, int parties) {
         byName.beforeChange(arrival.barrier().name());
         arrival.barrier().add(arrival, parties);
-        arrival.session().add(arrival);
+        arrival.session().claims().link(arrival);
         arrivalCount++;
     }
 
@@ -115,7 +115,7 @@ final class BarrierTable {
         Barrier barrier = arrival.barrier();
         byName.beforeChange(barrier.name());
         barrier.remove(arrival);
-        arrival.session().remove(arrival);
+        arrival.session().claims().unlink(arrival);
         arrivalCount--;
         if (barrier.isEmpty()) {
             byName.remove(barrier.name(), barrier);

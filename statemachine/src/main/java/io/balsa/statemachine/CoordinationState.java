@@ -58,14 +58,19 @@ final class CoordinationState {
 
     /** Ends everything whose deadline has come by the replicated clock, in the order of deadlines. */
     void expireDue() {
+        boolean hasTokenExpired = false;
         while (deadlines.isDue(clock.millis())) {
             Expiring due = deadlines.removeFirst();
+            hasTokenExpired |= due.kind() == Expiring.Kind.TOKEN;
             switch (due.kind()) {
                 case SESSION -> end((LiveSession) due);
                 case LOCK -> locks.expire((Holding) due);
                 case WAITER -> locks.expire((Waiter) due);
                 case TOKEN -> access.expire((LiveToken) due);
             }
+        }
+        if (hasTokenExpired) {
+            access.tokensExpired();
         }
         // Nothing else ends with these, so they may come last.
         while (sessions.lingering().isDue(clock.millis())) {

@@ -15,7 +15,14 @@ import java.util.TreeMap;
  * is stored, not only the highest number.
  */
 final class DuplicateTable {
-    private final Map<Long, ByteString> results = new HashMap<>();
+    /** A map of this size still has its initial table. */
+    private static final int INITIAL_RESULTS = 12;
+
+    private Map<Long, ByteString> results = new HashMap<>();
+
+    /** The largest size that this map has had. */
+    private int peakSize;
+
     private final ByteBudget budget;
     private long acknowledged;
     private long bytes;
@@ -48,6 +55,11 @@ final class DuplicateTable {
             });
         }
         acknowledged = sequence;
+        if (peakSize > INITIAL_RESULTS && results.size() < peakSize / 8) {
+            // A HashMap never shrinks: after one burst an idle session would keep 8 KiB that nothing counts.
+            results = new HashMap<>(results);
+            peakSize = results.size();
+        }
     }
 
     /** Deletes all results at the end of the session. */
@@ -86,6 +98,7 @@ final class DuplicateTable {
     void remember(long sequence, byte[] result) {
         ByteString stored = ValuePieces.of(UnsafeByteOperations.unsafeWrap(result));
         Invariant.check(results.put(sequence, stored) == null, "a command has one result");
+        peakSize = Math.max(peakSize, results.size());
         bytes += result.length;
         budget.use(result.length);
     }

@@ -1,7 +1,7 @@
 package io.balsa.statemachine;
 
 /** A session, a holding, a wait or a token of a user that ends at its deadline by the replicated clock. {@link Deadlines} orders them. */
-abstract class Expiring {
+abstract class Expiring extends Chain.Link {
     /** Elements with the same deadline end in this order. */
     enum Kind {
         SESSION,

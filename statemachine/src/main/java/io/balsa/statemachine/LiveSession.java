@@ -2,6 +2,7 @@ package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +17,9 @@ final class LiveSession extends Expiring {
     private final DuplicateTable results;
     private long undoneThrough;
 
-    /** What ends with the session. Null while empty, as in most sessions. A linked set has the same order on every server. */
+    private final Chain<Chain.Link> claims = new Chain<>();
+
+    /** The registrations and values that end with the session. Null while empty, as in most sessions. A linked set has the same order on every server. */
     private Set<Object> belongings;
 
     private int valueCount;
@@ -82,7 +85,12 @@ final class LiveSession extends Expiring {
         undoneThrough = Math.max(undoneThrough, number);
     }
 
-    /** @param belonging a holder, waiter, registration, arrival or value that ends with the session */
+    /** The holders, waiters and arrivals that end with the session. */
+    Chain<Chain.Link> claims() {
+        return claims;
+    }
+
+    /** @param belonging a registration or value that ends with the session */
     void add(Object belonging) {
         if (belongings == null) {
             belongings = new LinkedHashSet<>();
@@ -102,7 +110,7 @@ final class LiveSession extends Expiring {
 
     /** Whether nothing would end with the session. */
     boolean hasNothing() {
-        return belongings == null;
+        return belongings == null && claims.isEmpty();
     }
 
     int valueCount() {
@@ -111,31 +119,31 @@ final class LiveSession extends Expiring {
 
     /** By key: a restored session has them in another order than they came. */
     List<EndingValue> values() {
-        return all(EndingValue.class).stream()
+        return all(belongings, EndingValue.class).stream()
                 .sorted(Comparator.comparing(KeyValue::key, Arrays::compareUnsigned))
                 .toList();
     }
 
     List<Holding> holdings() {
-        return all(Holding.class);
+        return all(claims, Holding.class);
     }
 
     List<Waiter> waiters() {
-        return all(Waiter.class);
+        return all(claims, Waiter.class);
     }
 
     List<ServiceKey> services() {
-        return all(ServiceKey.class);
+        return all(belongings, ServiceKey.class);
     }
 
     List<Arrival> arrivals() {
-        return all(Arrival.class);
+        return all(claims, Arrival.class);
     }
 
     /** A copy, since ending them changes the original. */
-    private <T> List<T> all(Class<T> kind) {
-        return belongings == null
+    private static <T> List<T> all(Collection<?> among, Class<T> kind) {
+        return among == null || among.isEmpty()
                 ? List.of()
-                : belongings.stream().filter(kind::isInstance).map(kind::cast).toList();
+                : among.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 }

@@ -9,9 +9,7 @@ import io.balsa.statemachine.proto.RenewLock;
 import io.balsa.statemachine.proto.Result;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -42,7 +40,7 @@ final class LockTable {
             new TreeSet<>(Comparator.comparingLong(NamedLock::id).thenComparing(NamedLock::name));
 
     /** The locks that have waiters. */
-    private final Set<NamedLock> waitedFor = new LinkedHashSet<>();
+    private final Chain<NamedLock> waitedFor = new Chain<>();
 
     private int holderCount;
     private int waiterCount;
@@ -328,7 +326,7 @@ final class LockTable {
         NamedLock lock = holding.lock();
         beforeChange(lock);
         lock.remove(holding, clock.index());
-        holding.session().remove(holding);
+        holding.session().claims().unlink(holding);
         deadlines.remove(holding);
         dataBudget.giveBack(LockChecks.bytes(holding.data()));
         holderCount--;
@@ -379,7 +377,7 @@ final class LockTable {
     }
 
     private void adopt(Holding holding, long deadlineMillis) {
-        holding.session().add(holding);
+        holding.session().claims().link(holding);
         deadlines.put(holding, deadlineMillis);
         dataBudget.use(LockChecks.bytes(holding.data()));
         holderCount++;
@@ -392,9 +390,9 @@ final class LockTable {
     private void addWaiter(Waiter waiter, long deadlineMillis) {
         waiter.lock().add(waiter);
         if (waiter.lock().waiterCount() == 1) {
-            waitedFor.add(waiter.lock());
+            waitedFor.link(waiter.lock());
         }
-        waiter.session().add(waiter);
+        waiter.session().claims().link(waiter);
         deadlines.put(waiter, deadlineMillis);
         dataBudget.use(LockChecks.bytes(waiter.claim().data()));
         waiterCount++;
@@ -403,9 +401,9 @@ final class LockTable {
     private void removeWaiter(Waiter waiter) {
         waiter.lock().remove(waiter);
         if (waiter.lock().waiterCount() == 0) {
-            waitedFor.remove(waiter.lock());
+            waitedFor.unlink(waiter.lock());
         }
-        waiter.session().remove(waiter);
+        waiter.session().claims().unlink(waiter);
         deadlines.remove(waiter);
         waiterCount--;
         parkedReads.wake(

@@ -13,7 +13,7 @@ import java.util.Map;
  * <p>It can be free only while an entry is applied. At the end of the entry it is granted to the first waiter, or removed.
  * So between two entries the first waiter is always one that the present holders exclude.
  */
-final class NamedLock {
+final class NamedLock extends Chain.Link {
     /** The capacity of a mutex or read-write lock, which has no permits. */
     static final int NO_PERMITS = 0;
 

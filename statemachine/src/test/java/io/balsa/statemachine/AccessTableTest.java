@@ -194,6 +194,18 @@ class AccessTableTest {
     }
 
     @Test
+    void tokensThatExpireTogetherAreCompiledOnce() {
+        addUsers();
+        for (int count = 0; count < 300; count++) {
+            addToken();
+        }
+        long ofOneCompilation = Allocations.of(this::addToken);
+
+        assertThat(Allocations.of(() -> replica.passes(5_000))).isLessThan(5 * ofOneCompilation);
+        assertThat(list().getTokensList()).isEmpty();
+    }
+
+    @Test
     void aListHasNoHashes() {
         addUsers();
         assertThat(list().getUsersList()).extracting(User::getPassword).containsOnly(PasswordHash.getDefaultInstance());

@@ -1,0 +1,80 @@
+package io.balsa.statemachine;
+
+import java.util.AbstractCollection;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+
+/**
+ * A set in the order of insertion, whose elements are their own links. Unlike a {@code LinkedHashSet} it allocates nothing, and does not
+ * pause to rehash a million elements.
+ */
+final class Chain<T extends Chain.Link> extends AbstractCollection<T> {
+    /** An object that can be in one chain at a time. */
+    abstract static class Link {
+        private Link previous;
+        private Link next;
+    }
+
+    private Link first;
+    private Link last;
+    private int size;
+
+    /** Appends an element that is in no chain. */
+    void link(T added) {
+        Link element = added;
+        element.previous = last;
+        if (last == null) {
+            first = element;
+        } else {
+            last.next = element;
+        }
+        last = element;
+        size++;
+    }
+
+    /** Removes an element that is in this chain. */
+    void unlink(T removed) {
+        Link element = removed;
+        if (element.previous == null) {
+            first = element.next;
+        } else {
+            element.previous.next = element.next;
+        }
+        if (element.next == null) {
+            last = element.previous;
+        } else {
+            element.next.previous = element.previous;
+        }
+        element.previous = null;
+        element.next = null;
+        size--;
+    }
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public Iterator<T> iterator() {
+        return new Iterator<>() {
+            private Link upcoming = first;
+
+            @Override
+            public boolean hasNext() {
+                return upcoming != null;
+            }
+
+            @Override
+            @SuppressWarnings("unchecked") // Only elements of type T are linked.
+            public T next() {
+                if (upcoming == null) {
+                    throw new NoSuchElementException();
+                }
+                Link current = upcoming;
+                upcoming = current.next;
+                return (T) current;
+            }
+        };
+    }
+}

@@ -6,6 +6,7 @@ import io.balsa.raft.port.LogStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * The log of one process on a {@link SimulatedDisk}. Each method holds a lock, because {@link LogStorage} allows reads
@@ -87,6 +88,13 @@ final class SimulatedLogStorage implements LogStorage {
     @Override
     public synchronized long lastIndex() {
         return disk.lastIndex();
+    }
+
+    @Override
+    public synchronized long sizeInBytes(long fromIndex, long toIndex) {
+        return LongStream.rangeClosed(Math.max(fromIndex, firstIndex()), Math.min(toIndex, lastIndex()))
+                .map(index -> disk.entryAt(index).sizeInBytes())
+                .sum();
     }
 
     @Override

@@ -128,6 +128,11 @@ public final class RaftCore {
         return server.log.firstIndex();
     }
 
+    /** The size of the entries that are in memory or wait for the state machine, in bytes. An entry that is both counts twice. */
+    public long heldBytes() {
+        return server.log.heldBytes();
+    }
+
     /** The leader's state of every other member, ordered by name. Empty in every other role. */
     public List<MemberProgress> progress() {
         return server.isLeader() ? replication.progress() : List.of();

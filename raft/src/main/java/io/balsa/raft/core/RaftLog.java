@@ -381,6 +381,11 @@ final class RaftLog {
         return !keeps;
     }
 
+    /** See {@link RaftCore#heldBytes()}. */
+    long heldBytes() {
+        return window.bytes() + givenOutBytes;
+    }
+
     /** The size of the entries in memory. */
     long cachedBytes() {
         return window.bytes();

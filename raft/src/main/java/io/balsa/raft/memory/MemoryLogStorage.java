@@ -5,11 +5,15 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.storage.LogChecks;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Keeps the log until the process ends. For tests, and for groups that may lose their state when all their servers stop. */
 public final class MemoryLogStorage implements LogStorage {
     private final List<LogEntry> entries = new ArrayList<>();
+    /** For each entry and for the end of the log, the total size of all entries before it, also of deleted ones. */
+    private long[] bytesBefore = new long[1];
+
     private long firstIndex = 1;
 
     @Override
@@ -18,6 +22,19 @@ public final class MemoryLogStorage implements LogStorage {
         int keep = (int) (appended.get(0).index() - firstIndex);
         entries.subList(keep, entries.size()).clear();
         entries.addAll(appended);
+        if (bytesBefore.length <= entries.size()) {
+            bytesBefore = Arrays.copyOf(bytesBefore, 2 * entries.size());
+        }
+        for (int i = keep; i < entries.size(); i++) {
+            bytesBefore[i + 1] = bytesBefore[i] + entries.get(i).sizeInBytes();
+        }
+    }
+
+    @Override
+    public synchronized long sizeInBytes(long fromIndex, long toIndex) {
+        long from = Math.max(fromIndex, firstIndex) - firstIndex;
+        long end = Math.min(toIndex, lastIndex()) + 1 - firstIndex;
+        return from < end ? bytesBefore[(int) end] - bytesBefore[(int) from] : 0;
     }
 
     @Override
@@ -60,7 +77,9 @@ public final class MemoryLogStorage implements LogStorage {
     @Override
     public synchronized void truncatePrefix(long firstIndexToKeep) {
         LogChecks.checkTruncatePrefix(firstIndexToKeep, firstIndex(), lastIndex());
-        entries.subList(0, (int) (firstIndexToKeep - firstIndex)).clear();
+        int deleted = (int) (firstIndexToKeep - firstIndex);
+        entries.subList(0, deleted).clear();
+        System.arraycopy(bytesBefore, deleted, bytesBefore, 0, entries.size() + 1);
         firstIndex = firstIndexToKeep;
     }
 

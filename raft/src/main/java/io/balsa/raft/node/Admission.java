@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  */
 final class Admission {
     private static final int MAX_PENDING_ADMINISTRATION = 64;
-    /** Each answer is a part of up to 256 KiB. */
-    private static final int MAX_PENDING_PARTS = 16;
+    /** A request holds no data while it waits. {@link SnapshotParts} limits the size of the responses. */
+    private static final int MAX_PENDING_PARTS = 256;
 
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_READ_MILLIS = TimeUnit.HOURS.toMillis(1);

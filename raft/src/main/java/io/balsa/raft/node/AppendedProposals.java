@@ -32,6 +32,12 @@ final class AppendedProposals {
         }
     }
 
+    /** The clients of this many entries get their responses together, which is cheaper and delays none of them much. */
+    private static final int MAX_SETTLED = 64;
+
+    /** Results can be far larger than their commands, so they must not pile up here. */
+    private static final long MAX_SETTLED_BYTES = 256 << 10;
+
     private final Supplier<Optional<LeaderHint>> leader;
     /** In the order of their indexes. */
     private final Deque<Appended> inLog = new ArrayDeque<>();
@@ -41,6 +47,7 @@ final class AppendedProposals {
     // Applied proposals and their answers, which are given together.
     private final List<Proposal> settled = new ArrayList<>();
     private final List<ClientResponse> outcomes = new ArrayList<>();
+    private long settledBytes;
 
     AppendedProposals(Supplier<Optional<LeaderHint>> leader) {
         this.leader = leader;
@@ -49,13 +56,13 @@ final class AppendedProposals {
     /**
      * Proposals were appended to this leader's log. By the driver only.
      *
-     * @param proposals not to be changed any more, at least one
+     * @param proposals at least one
      */
     void appended(long term, long firstIndex, List<Proposal> proposals) {
         List<Appended> superseded;
         synchronized (this) {
             superseded = removeFrom(firstIndex);
-            inLog.addLast(new Appended(term, firstIndex, proposals));
+            inLog.addLast(new Appended(term, firstIndex, new ArrayList<>(proposals)));
         }
         for (Appended before : superseded) {
             for (Proposal proposal : before.proposals) {
@@ -112,7 +119,8 @@ final class AppendedProposals {
             if (nextIndex > index) {
                 return;
             }
-            Proposal proposal = appended.proposals.get(done);
+            // A proposal holds its result, so the batch must not keep it.
+            Proposal proposal = appended.proposals.set(done, null);
             done++;
             if (done == appended.proposals.size()) {
                 taken.removeFirst();
@@ -120,6 +128,7 @@ final class AppendedProposals {
             }
             if (nextIndex == index) {
                 settle(proposal, outcome(appended, term, index, result));
+                settledBytes += result.length;
                 return;
             }
             // A snapshot took the place of these entries. It does not have their results.
@@ -152,6 +161,14 @@ final class AppendedProposals {
         }
         settled.clear();
         outcomes.clear();
+        settledBytes = 0;
+    }
+
+    /** Calls {@link #tell} if many or large results wait. By the applier only. */
+    void tellIfMany() {
+        if (settled.size() >= MAX_SETTLED || settledBytes >= MAX_SETTLED_BYTES) {
+            tell();
+        }
     }
 
     /** Leadership has ended for all terms below this one. Other servers may still commit what was appended in them. */

@@ -7,8 +7,6 @@ import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,10 +58,10 @@ final class Applier implements Task {
     /** Keeps turns short while a large part of the log is applied. */
     private static final int MAX_ENTRIES_PER_TURN = 1024;
 
-    /** The clients of this many entries are answered together, which is cheaper and delays none of them much. */
-    private static final int ANSWERED_TOGETHER = 64;
-
     private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+    /** How often to check whether the snapshot writer has caught up. */
+    private static final long WRITER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private static final byte[] EMPTY = new byte[0];
     private static final AtomicLongFieldUpdater<Applier> LAST_APPLIED =
             AtomicLongFieldUpdater.newUpdater(Applier.class, "lastApplied");
@@ -250,13 +248,17 @@ final class Applier implements Task {
             snapshots.cut(stateMachine, clock);
             work++;
         }
-        if (!unapplied.isEmpty()) {
+        if (!unapplied.isEmpty() && !snapshots.holdsEntries()) {
             applySome();
             applied = true;
             work++;
         }
         Work next;
-        while (mayGoOn() && work < MAX_WORK_PER_TURN && (next = queue.poll()) != null) {
+        while (mayGoOn() && work < MAX_WORK_PER_TURN && (next = queue.peek()) != null) {
+            if (next instanceof Restore && !snapshots.cancel()) {
+                break;
+            }
+            queue.remove();
             work++;
             if (next instanceof Committed committed) {
                 unapplied = committed.entries();
@@ -298,9 +300,10 @@ final class Applier implements Task {
             return Long.MAX_VALUE;
         }
         try {
+            long idle = unapplied.isEmpty() && restoring.get() == 0 ? Long.MAX_VALUE : WRITER_POLL_NANOS;
             return byDeadline.isEmpty()
-                    ? Long.MAX_VALUE
-                    : Math.max(1, byDeadline.first().remainingNanos(clock.nanoTime()));
+                    ? idle
+                    : Math.max(1, Math.min(idle, byDeadline.first().remainingNanos(clock.nanoTime())));
         } finally {
             gate.leave();
         }
@@ -356,7 +359,7 @@ final class Applier implements Task {
     }
 
     /**
-     * Applies entries, up to one at which a snapshot is due.
+     * Applies entries, until a snapshot is due or its writer must catch up.
      *
      * @return how many
      */
@@ -371,7 +374,7 @@ final class Applier implements Task {
 
     private int applyEach(List<LogEntry> entries) {
         int count = 0;
-        while (count < entries.size() && !snapshots.isDue()) {
+        while (count < entries.size() && !snapshots.isDue() && !snapshots.holdsEntries()) {
             LogEntry entry = entries.get(count);
             byte[] result = apply(entry);
             publish(entry.index());
@@ -379,24 +382,15 @@ final class Applier implements Task {
             answerReplied();
             serveReached();
             snapshots.applied(entry);
+            proposals.tellIfMany();
             count++;
-            if (count % ANSWERED_TOGETHER == 0) {
-                proposals.tell();
-            }
         }
         return count;
     }
 
     /** The state machine asks parked reads again after it was restored. */
     private void restoreNow(ReceivedSnapshot snapshot) {
-        try (InputStream input = snapshot.open()) {
-            stateMachine.restore(input);
-        } catch (IOException | RuntimeException failure) {
-            throw new IllegalStateException(
-                    "the state machine could not be restored from the snapshot at index "
-                            + snapshot.metadata().index() + ": " + failure,
-                    failure);
-        }
+        snapshot.restore(stateMachine);
         appliedNanos = clock.nanoTime();
         publish(snapshot.metadata().index());
         snapshots.restored(snapshot.metadata());

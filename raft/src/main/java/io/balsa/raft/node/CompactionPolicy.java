@@ -4,12 +4,20 @@ package io.balsa.raft.node;
  * When a node takes a snapshot, and how much of the log before it stays for slow followers. A log in memory is
  * compacted earlier if it is much larger than the state. Immutable.
  *
+ * <p>A limit that has its {@linkplain #DEFAULT default} value adapts to the state. Any other value applies exactly.
+ *
+ * <ul>
+ *   <li>The default {@code maxLogBytes} and {@code maxLogEntries} cause no snapshot before the new entries are as large as the last one.
+ *       So snapshots write about one byte per byte of log, whatever the size of the state.
+ *   <li>The default {@code keptEntries} keeps fewer entries if they are large: at most half of the bytes between two snapshots.
+ * </ul>
+ *
  * @param maxLogBytes a snapshot is taken when this many bytes of entries were applied since the last one
  * @param maxLogEntries a snapshot is taken when this many entries were applied since the last one
  * @param keptEntries how many entries before a snapshot stay in the log; a follower that is less far behind needs no snapshot
  */
 public record CompactionPolicy(long maxLogBytes, long maxLogEntries, long keptEntries) {
-    /** 64 MiB or 1,000,000 entries; 10,000 entries stay. */
+    /** 64 MiB or 1,000,000 entries; 10,000 entries stay. Each of these adapts to the state. */
     public static final CompactionPolicy DEFAULT = new CompactionPolicy(64L << 20, 1_000_000, 10_000);
 
     public CompactionPolicy {
@@ -22,12 +30,23 @@ public record CompactionPolicy(long maxLogBytes, long maxLogEntries, long keptEn
         }
     }
 
-    /** Whether a snapshot is due, by the bytes and entries that were applied since the last one. */
-    boolean isDue(long bytes, long entries) {
-        return bytes >= maxLogBytes || entries >= maxLogEntries;
+    /** Whether a snapshot is due, by the bytes and entries that were applied since the last one, and by the size of that one. */
+    boolean isDue(long bytes, long entries, long snapshotBytes) {
+        return bytes >= intervalBytes(snapshotBytes)
+                || (entries >= maxLogEntries && (maxLogEntries != DEFAULT.maxLogEntries || bytes >= snapshotBytes));
     }
 
-    /** The first index that stays in the log after a snapshot. */
+    /** After how many bytes of entries the next snapshot is due at the latest. */
+    long intervalBytes(long snapshotBytes) {
+        return maxLogBytes == DEFAULT.maxLogBytes ? Math.max(maxLogBytes, snapshotBytes) : maxLogBytes;
+    }
+
+    /** Whether the kept entries are limited in bytes too. */
+    boolean limitsKeptBytes() {
+        return keptEntries == DEFAULT.keptEntries;
+    }
+
+    /** The first index that stays in the log after a snapshot, whatever the size of the entries. */
     long firstIndexToKeep(long snapshotIndex) {
         return Math.max(1, snapshotIndex + 1 - keptEntries);
     }

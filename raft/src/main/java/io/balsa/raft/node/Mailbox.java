@@ -48,6 +48,12 @@ final class Mailbox<T> {
         return offered - taken <= maxBytes;
     }
 
+    /** The bytes that it holds. From any thread. */
+    long bytes() {
+        long taken = takenBytes.get();
+        return offeredBytes.get() - taken;
+    }
+
     /** Removes the next item; null if there is none. For the reader only. */
     T poll() {
         // An item that is being added now is not seen here. Its signal follows.

@@ -8,6 +8,7 @@ import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
@@ -37,6 +38,7 @@ final class NodeDescription implements Cloneable {
     PeerDirectory directory = PeerDirectory.UNKNOWN;
     Supplier<String> clientAddress = () -> "";
     RaftOptions options = RaftOptions.DEFAULT;
+    Optional<MemoryBudget> memory = Optional.empty();
     RoleListener roleListener = change -> {};
     KnownMembers knownMembers = KnownMembers.NONE;
     MemberCommands memberCommands = MemberCommands.TOOL;

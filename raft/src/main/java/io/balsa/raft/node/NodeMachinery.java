@@ -12,6 +12,8 @@ import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
 import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskSlot;
 import java.security.SecureRandom;
@@ -39,6 +41,7 @@ final class NodeMachinery {
     final LeaderHistory leaders;
 
     private final NodeDescription node;
+    private final MemoryLimits limits;
     private final Optional<SnapshotMetadata> restored;
     private final Configuration initialMembers;
 
@@ -46,6 +49,7 @@ final class NodeMachinery {
     NodeMachinery(NodeDescription node, NodeLife life, Consumer<Exclusion> onExcluded) {
         this.node = node;
         RaftOptions options = node.options;
+        limits = node.memory.map(budget -> MemoryLimits.of(options, budget)).orElseGet(() -> MemoryLimits.of(options));
         restored = Recovery.recover(node.snapshots, node.log, node.stateMachine);
         initialMembers = initialMembers();
         TaskSlot driverSlot = slot("raft", TaskKind.DRIVER);
@@ -56,16 +60,29 @@ final class NodeMachinery {
         // have many unwritten bytes.
         logWriter = tasks.add(
                 slot("log", groupSync.isPresent() ? TaskKind.DRIVER : TaskKind.LOG),
-                slot -> new LogWriter(
-                        node.log, options.maxUncommittedBytes(), node.clock, slot, driverSlot, groupSync));
+                slot -> new LogWriter(node.log, limits.maxUncommittedBytes(), node.clock, slot, driverSlot, groupSync));
         snapshotWriter = node.snapshots.map(storage -> tasks.add(
                 slot("snapshot", TaskKind.BULK),
                 slot -> new SnapshotWriter(
-                        storage, options.compaction()::firstIndexToKeep, node.clock, slot, reports)));
+                        storage,
+                        new LogRetention(options.compaction(), node.log, storage),
+                        limits.maxRetainedBytes(),
+                        node.clock,
+                        slot,
+                        reports)));
         Optional<SnapshotTransfer> transfer = node.snapshots.map(storage -> tasks.add(
                 slot("transfer", TaskKind.BULK),
                 slot -> new SnapshotTransfer(
-                        node.id, storage, node.transport, node.clock, options, slot, reports, freshSnapshots())));
+                        node.id,
+                        storage,
+                        node.transport,
+                        node.clock,
+                        options,
+                        limits.backupBytes(),
+                        snapshotWriter.orElseThrow().retention()::isObsolete,
+                        slot,
+                        reports,
+                        freshSnapshots())));
         applier = tasks.add(slot("apply", TaskKind.APPLY), slot -> newApplier(proposals, slot, driverSlot));
         announcer = new RoleAnnouncer(node.id, node.roleListener, node.executor);
         leaders = new LeaderHistory(node.clock);
@@ -82,6 +99,7 @@ final class NodeMachinery {
                 node.transport,
                 logWriter,
                 applier,
+                snapshotWriter,
                 transfer,
                 reports,
                 proposals,
@@ -91,13 +109,26 @@ final class NodeMachinery {
         driver = tasks.add(
                 driverSlot,
                 slot -> new RaftDriver(
-                        parts, options, slot, () -> new ClientResponse.NotLeader(leaderHint()), this::announce));
+                        parts,
+                        options,
+                        limits.inboxBytes(),
+                        slot,
+                        () -> new ClientResponse.NotLeader(leaderHint()),
+                        this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
         MissingMembers missing =
                 new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
         readiness = new Readiness(node.id, node.clock, life, membership, missing::describe, admission::confirm);
         membership.observe(driver.observed().configuration(), false);
         membership.onChange(driverSlot::signal);
+        node.memory.ifPresent(budget -> measure(budget, transfer));
+    }
+
+    private void measure(MemoryBudget budget, Optional<SnapshotTransfer> transfer) {
+        budget.share(MemoryBudget.Use.LOG).measure(driver::heldBytes);
+        MemoryShare snapshots = budget.share(MemoryBudget.Use.SNAPSHOTS);
+        snapshotWriter.ifPresent(writer -> snapshots.measure(writer::retainedBytes));
+        transfer.ifPresent(present -> snapshots.measure(present::heldBytes));
     }
 
     private void announce(Ready.RoleChange change) {
@@ -111,10 +142,7 @@ final class NodeMachinery {
 
     private Applier newApplier(AppendedProposals proposals, TaskSlot slot, TaskSlot driverSlot) {
         SnapshotTaker taker = new SnapshotTaker(
-                node.options.compaction(),
-                restored.map(SnapshotMetadata::configuration).orElse(initialMembers),
-                restored,
-                snapshotWriter);
+                restored.map(SnapshotMetadata::configuration).orElse(initialMembers), restored, snapshotWriter);
         long appliedIndex = restored.map(SnapshotMetadata::index).orElse(0L);
         return new Applier(node.stateMachine, appliedIndex, taker, proposals, node.clock, slot, driverSlot);
     }
@@ -143,12 +171,12 @@ final class NodeMachinery {
                         options.heartbeatInterval().toMillis(),
                         options.electionTimeout().toMillis(),
                         options.seed().orElseGet(() -> new SecureRandom().nextLong()),
-                        CoreOptions.USUAL_MESSAGE_BYTES,
+                        limits.maxMessageBytes(),
                         CoreOptions.USUAL_INFLIGHT_MESSAGES,
                         CoreOptions.USUAL_GATHERING_MILLIS,
-                        options.maxUncommittedBytes(),
+                        limits.maxUncommittedBytes(),
                         options.maxPendingReads(),
-                        options.maxCachedBytes(),
+                        limits.maxCachedBytes(),
                         options.electionPriority(),
                         options.maxClockDriftPercent()),
                 node.hardStates.load(),

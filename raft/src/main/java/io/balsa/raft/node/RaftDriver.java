@@ -73,8 +73,6 @@ final class RaftDriver implements Task {
     /** How many waiting requests the queue has room for before it allocates more. */
     private static final int CLIENTS_CHUNK = 1024;
 
-    private static final ClientResponse DISK_IS_BEHIND = new ClientResponse.Busy(
-            "too many bytes wait for the leader's disk, which is too slow for them; check that disk");
     private static final ClientResponse TOO_MUCH_UNCOMMITTED =
             new ClientResponse.Busy("too many bytes wait for a majority of the servers (maxUncommittedBytes)");
     private static final ClientResponse LEADERSHIP_MOVES =
@@ -91,6 +89,7 @@ final class RaftDriver implements Task {
     private final Transport transport;
     private final LogWriter logWriter;
     private final Applier applier;
+    private final Backpressure backpressure;
     private final Optional<SnapshotTransfer> snapshots;
     private final Reports reports;
     private final Clock clock;
@@ -106,6 +105,7 @@ final class RaftDriver implements Task {
     private final Signal wakeup;
 
     private final AtomicLong droppedMessages = new AtomicLong();
+    private final AtomicLong entryBytes = new AtomicLong();
     private final DriverTime time;
     private final DurationListeners pauses = new DurationListeners("pauses of the process");
     private final PromiseRecord promise;
@@ -124,6 +124,9 @@ final class RaftDriver implements Task {
     /** Whether the core was told that this server may not take part. */
     private boolean barred;
 
+    /** What the transport was told last. */
+    private Configuration met;
+
     private long progressNanos;
     private long addressesNanos;
     private volatile Observed observed;
@@ -137,6 +140,7 @@ final class RaftDriver implements Task {
             Transport transport,
             LogWriter logWriter,
             Applier applier,
+            Optional<SnapshotWriter> snapshotWriter,
             Optional<SnapshotTransfer> snapshots,
             Reports reports,
             AppendedProposals appendedProposals,
@@ -152,6 +156,7 @@ final class RaftDriver implements Task {
     RaftDriver(
             Parts parts,
             RaftOptions options,
+            long inboxBytes,
             Signal wakeup,
             Supplier<ClientResponse> notLeader,
             Consumer<Ready.RoleChange> onRoleChange) {
@@ -161,6 +166,8 @@ final class RaftDriver implements Task {
         this.transport = parts.transport();
         this.logWriter = parts.logWriter();
         this.applier = parts.applier();
+        this.backpressure =
+                new Backpressure(logWriter, parts.snapshotWriter(), () -> applier.lastApplied() < core.commitIndex());
         this.snapshots = parts.snapshots();
         this.reports = parts.reports();
         this.steppedApplied = parts.applier().lastApplied();
@@ -169,7 +176,7 @@ final class RaftDriver implements Task {
         this.membership = parts.membership();
         this.notLeader = notLeader;
         this.onRoleChange = onRoleChange;
-        this.peers = new Mailbox<>(options.inboxCapacity(), options.inboxBytes(), PeerEvent::bytes, wakeup);
+        this.peers = new Mailbox<>(options.inboxCapacity(), inboxBytes, PeerEvent::bytes, wakeup);
         this.wakeup = wakeup;
         this.time = new DriverTime(clock, options.electionTimeout().toMillis());
         this.promise = new PromiseRecord(hardStates, options.electionTimeout().toMillis());
@@ -217,6 +224,11 @@ final class RaftDriver implements Task {
         return progress;
     }
 
+    /** The bytes of entries and messages in memory. From any thread. */
+    long heldBytes() {
+        return peers.bytes() + entryBytes.get();
+    }
+
     /** How many messages were dropped: they were for another server, or there was no room. */
     long droppedMessages() {
         return droppedMessages.get();
@@ -226,7 +238,7 @@ final class RaftDriver implements Task {
     public void onStart() {
         time.begin();
         promise.begin(time.tickedNanos());
-        meet(core.configuration());
+        meet();
         membership.observe(observed.configuration(), observed.removed());
     }
 
@@ -361,23 +373,10 @@ final class RaftDriver implements Task {
         return work;
     }
 
-    /**
-     * Removes the entries from a leader's message while too many bytes wait for the disk. The heartbeat stays. To the leader this looks as
-     * if the entries had been lost on the network, and it sends them again.
-     */
     private Message sparingTheDisk(Message message) {
-        if (message instanceof Message.AppendEntries append && !append.entries().isEmpty() && logWriter.isFull()) {
+        if (message instanceof Message.AppendEntries append && backpressure.dropsEntriesOf(append)) {
             droppedMessages.incrementAndGet();
-            return new Message.AppendEntries(
-                    append.from(),
-                    append.to(),
-                    append.term(),
-                    append.prevLogIndex(),
-                    append.prevLogTerm(),
-                    List.of(),
-                    append.leaderCommit(),
-                    append.matchIndex(),
-                    append.round());
+            return Backpressure.withoutEntries(append);
         }
         return message;
     }
@@ -393,9 +392,9 @@ final class RaftDriver implements Task {
                 continue;
             }
             if (request instanceof Proposal proposal) {
-                if (logWriter.isFull() && !proposal.isUpkeep()) {
-                    // The followers may commit without this disk, so the core's limit does not cover what waits for it.
-                    proposal.answer(DISK_IS_BEHIND);
+                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : backpressure.rejection();
+                if (rejection.isPresent()) {
+                    proposal.answer(rejection.get());
                 } else {
                     proposals.add(proposal, now);
                 }
@@ -465,7 +464,7 @@ final class RaftDriver implements Task {
             applier.committed(ready.committed());
         }
         ready.reads().forEach(reads::confirmed);
-        ready.configuration().ifPresent(this::meet);
+        meet();
         ready.roleChange().ifPresent(this::changeRole);
         snapshots.ifPresent(transfer -> transfer.carryOut(ready.snapshots()));
     }
@@ -520,12 +519,17 @@ final class RaftDriver implements Task {
         };
     }
 
-    private void meet(Configuration configuration) {
-        transport.updateMembers(configuration);
+    private void meet() {
+        Configuration before = met;
+        met = core.transportConfiguration();
+        if (!met.equals(before)) {
+            transport.updateMembers(met);
+        }
     }
 
     private void append(Ready.Append append) {
         disk.submitted(append.sequence(), time.awakeNanos());
+        backpressure.appended(append);
         logWriter.submit(append);
     }
 
@@ -571,6 +575,7 @@ final class RaftDriver implements Task {
     private void observeChanges() {
         lease.observe(core, time.tickedNanos());
         proposals.observeTraced();
+        entryBytes.lazySet(core.heldBytes());
         Observed now = observe();
         if (!now.equals(observed)) {
             if (now.removed() != observed.removed() || !now.configuration().equals(observed.configuration())) {

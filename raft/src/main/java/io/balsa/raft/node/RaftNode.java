@@ -13,6 +13,7 @@ import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.port.PeerDirectory;
@@ -462,6 +463,15 @@ public final class RaftNode implements RaftService, AutoCloseable {
         /** Stores snapshots. Without it, none are taken or received. The node owns and closes it. */
         public Builder snapshots(SnapshotStorage value) {
             description.snapshots = Optional.of(value);
+            return this;
+        }
+
+        /**
+         * Keeps entries and snapshots in progress within their shares of a budget, and reports their use there. Limits of the options are
+         * lowered to fit. Without a budget, only the options apply.
+         */
+        public Builder memory(MemoryBudget value) {
+            description.memory = Optional.of(value);
             return this;
         }
 

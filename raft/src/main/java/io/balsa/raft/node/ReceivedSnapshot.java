@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -23,9 +24,16 @@ final class ReceivedSnapshot {
         return description.metadata();
     }
 
-    /** Reads the state. */
-    InputStream open() throws IOException {
-        return storage.read(description);
+    /** Replaces the state of a state machine. After a failure that state is undefined. */
+    void restore(StateMachine stateMachine) {
+        try (InputStream input = storage.read(description)) {
+            stateMachine.restore(input);
+        } catch (IOException | RuntimeException failure) {
+            throw new IllegalStateException(
+                    "the state machine could not be restored from the snapshot at index "
+                            + metadata().index() + ": " + failure,
+                    failure);
+        }
     }
 
     /** Notes that it is installed. Older snapshots are deleted, and another may be received. */

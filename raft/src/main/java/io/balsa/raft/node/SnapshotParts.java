@@ -29,6 +29,9 @@ final class SnapshotParts {
     /** Each open snapshot may be one that the node would delete otherwise. */
     static final int MAX_OPEN = 4;
 
+    /** Chunks get smaller when many clients read, but not smaller than this. */
+    static final int MIN_PART_BYTES = 8 << 10;
+
     static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** How often to look whether a new snapshot is written. */
@@ -40,6 +43,7 @@ final class SnapshotParts {
     private final SnapshotStorage storage;
     private final Clock clock;
     private final int partBytes;
+    private final long maxInFlightBytes;
     private final RateLimit rateLimit;
     private final FreshSnapshots fresh;
     private final Queue<SnapshotPartRead> arrived = new ConcurrentLinkedQueue<>();
@@ -69,10 +73,18 @@ final class SnapshotParts {
         boolean haveFailed();
     }
 
-    SnapshotParts(SnapshotStorage storage, Clock clock, int partBytes, RateLimit rateLimit, FreshSnapshots fresh) {
+    /** @param maxInFlightBytes the size of one chunk for each client, together */
+    SnapshotParts(
+            SnapshotStorage storage,
+            Clock clock,
+            int partBytes,
+            long maxInFlightBytes,
+            RateLimit rateLimit,
+            FreshSnapshots fresh) {
         this.storage = storage;
         this.clock = clock;
         this.partBytes = partBytes;
+        this.maxInFlightBytes = maxInFlightBytes;
         this.rateLimit = rateLimit;
         this.fresh = fresh;
         this.lookedNanos = clock.nanoTime();
@@ -139,7 +151,8 @@ final class SnapshotParts {
     private void read(SnapshotPartRead request, SnapshotDescription snapshot) {
         long index = snapshot.metadata().index();
         if (!open.containsKey(index) && open.size() >= MAX_OPEN) {
-            request.answer(new ClientResponse.Unavailable("this node sends " + MAX_OPEN + " backups already"));
+            request.answer(new ClientResponse.Unavailable("this node sends " + MAX_OPEN
+                    + " backups already, each of another snapshot; a retry can succeed when one has finished"));
             return;
         }
         if (request.part().offset() > snapshot.sizeBytes()) {
@@ -158,7 +171,7 @@ final class SnapshotParts {
                 open.put(index, opened);
             }
             long now = clock.nanoTime();
-            byte[] data = opened.source.read(request.part().offset(), partBytes);
+            byte[] data = opened.source.read(request.part().offset(), nextPartBytes());
             opened.usedNanos = now;
             rateLimit.take(data.length, now);
             countReaders(request.part(), opened, data.length);
@@ -169,6 +182,24 @@ final class SnapshotParts {
             request.answer(new ClientResponse.Unavailable("this node can't read its snapshot: " + failure.getMessage()
                     + "; save the backup from another node"));
         }
+    }
+
+    /** Each client has one chunk in flight, and all of them may stall. A client that has not begun yet counts too. */
+    private int nextPartBytes() {
+        long clients = 1L + readers() + waitForSnapshot.size();
+        for (SnapshotPartRead request : arrived) {
+            clients += request.part().index() == 0 ? 1 : 0;
+        }
+        return (int) Math.min(partBytes, Math.max(MIN_PART_BYTES, maxInFlightBytes / clients));
+    }
+
+    private int readers() {
+        return open.values().stream().mapToInt(opened -> opened.readers).sum();
+    }
+
+    /** An estimate of the bytes that are on their way to clients. */
+    long inFlightBytes() {
+        return open.isEmpty() ? 0 : (long) readers() * nextPartBytes();
     }
 
     /** Closes the snapshot when its last reader has the last part. */

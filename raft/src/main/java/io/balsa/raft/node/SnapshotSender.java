@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * lost part it continues where the follower is. It asks again if no answer comes for a second. Used by {@link SnapshotTransfer} only.
  */
 final class SnapshotSender implements AutoCloseable {
-    private static final int WINDOW_PARTS = 4;
+    static final int WINDOW_PARTS = 4;
     private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] EMPTY = new byte[0];
 
@@ -110,6 +110,11 @@ final class SnapshotSender implements AutoCloseable {
             return 0;
         }
         return ASK_AGAIN_NANOS - (nowNanos - heardNanos);
+    }
+
+    /** The bytes that were sent and not acknowledged. */
+    long inFlightBytes() {
+        return sent - acknowledged;
     }
 
     private long windowBytes() {

@@ -20,7 +20,9 @@ final class SnapshotTaker {
     /** After this many entries, a state that was quick to cut may take some 50 ms. */
     private static final long MAX_ENTRIES_SINCE_QUICK = 100_000;
 
-    private final CompactionPolicy policy;
+    /** How often the log is asked for its size. */
+    private static final int ENTRIES_PER_SIZE_CHECK = 1024;
+
     private final Optional<SnapshotWriter> writer;
     private Configuration configuration;
     private long bytes;
@@ -41,12 +43,7 @@ final class SnapshotTaker {
      * @param restored the snapshot from which the state machine was restored
      * @param writer writes snapshots; without it none are taken
      */
-    SnapshotTaker(
-            CompactionPolicy policy,
-            Configuration configuration,
-            Optional<SnapshotMetadata> restored,
-            Optional<SnapshotWriter> writer) {
-        this.policy = policy;
+    SnapshotTaker(Configuration configuration, Optional<SnapshotMetadata> restored, Optional<SnapshotWriter> writer) {
         this.configuration = configuration;
         this.restored = restored.orElse(null);
         this.writer = writer;
@@ -64,16 +61,31 @@ final class SnapshotTaker {
             applied = entry;
         }
         if (writer.isPresent()
-                && (policy.isDue(bytes, entries)
-                        || isCostly(writer.get())
+                && (isNeeded(writer.get().retention(), entry.index())
                         || writer.get().hasFailed())) {
             becomeDue();
         }
     }
 
-    /** Whether the log costs more than a snapshot. If it has fewer new entries than old ones that stay, a snapshot would change little. */
-    private boolean isCostly(SnapshotWriter to) {
-        return entries >= policy.keptEntries() && bytes >= to.costlyLogBytes();
+    private boolean isNeeded(LogRetention retention, long index) {
+        return retention.isDue(bytes, entries)
+                || retention.isCostly(bytes, entries)
+                || (entries % ENTRIES_PER_SIZE_CHECK == 0 && retention.fillsInterval(index - entries + 1, index));
+    }
+
+    /** Whether no entry may be applied now, because the snapshot that is being written retains too much of the former state. */
+    boolean holdsEntries() {
+        return writer.isPresent() && writer.get().retainsTooMuch();
+    }
+
+    /**
+     * Cancels the snapshot that is being written, since a newer one replaces the state. Until it is closed, it keeps the former state in
+     * memory.
+     *
+     * @return whether none is open any more
+     */
+    boolean cancel() {
+        return writer.map(SnapshotWriter::cancel).orElse(true);
     }
 
     /** Asks for a snapshot that the policy does not demand, because the latest one can't be used. */
@@ -103,6 +115,7 @@ final class SnapshotTaker {
     void restored(SnapshotMetadata metadata) {
         configuration = metadata.configuration();
         restored = metadata;
+        writer.ifPresent(present -> present.retention().snapshotChanged());
         applied = null;
         due = false;
         lastWasQuick = false;
@@ -123,7 +136,8 @@ final class SnapshotTaker {
             throw new IllegalStateException(
                     "the state machine cut a snapshot at " + cut.index() + " after applying " + metadata.index());
         }
-        writer.orElseThrow().submit(new SnapshotWriter.Cut(cut, metadata, !policy.isDue(bytes, entries)));
+        SnapshotWriter to = writer.orElseThrow();
+        to.submit(new SnapshotWriter.Cut(cut, metadata, !to.retention().isDue(bytes, entries)));
         due = false;
         bytes = 0;
         entries = 0;

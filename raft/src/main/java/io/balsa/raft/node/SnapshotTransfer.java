@@ -24,6 +24,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,9 @@ final class SnapshotTransfer implements Task {
     private static final int MAX_WAITING = 64;
 
     private static final int MAX_PART_BYTES = 256 << 10;
+    /** The same for the bytes of received chunks: twice the window of a sender. */
+    private static final long MAX_WAITING_BYTES = 2L * SnapshotSender.WINDOW_PARTS * MAX_PART_BYTES;
+
     private static final long MIN_PARTS_PER_SECOND = 4;
     private static final long FAILURE_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -61,15 +66,20 @@ final class SnapshotTransfer implements Task {
     private final Reports reports;
     private final SnapshotParts.FreshSnapshots fresh;
     private final SnapshotParts backups;
+    private final LongPredicate isObsolete;
     private final long stallNanos;
     private final int partBytes;
     private final RateLimit rateLimit;
     private final SnapshotReceiver receiver;
     private final Queue<Work> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong waitingBytes = new AtomicLong();
     private final NavigableMap<NodeId, SnapshotSender> senders = new TreeMap<>();
     /** Peers that no snapshot could be sent to, and the time at which the core learns of it. The core then asks again. */
     private final Map<NodeId, Long> failures = new TreeMap<>();
+
+    /** The bytes of the chunks that are on their way to followers and to clients. */
+    private volatile long outgoingBytes;
 
     /** The peer that got the last part. The next part goes to another peer. */
     private NodeId lastServed;
@@ -81,6 +91,8 @@ final class SnapshotTransfer implements Task {
     private volatile SnapshotMetadata received;
 
     /**
+     * @param backupBytes see {@link MemoryLimits#backupBytes()}
+     * @param isObsolete see {@link LogRetention#isObsolete}
      * @param wakeup signals this task
      * @param reports passes reports to the core
      * @param fresh takes a new snapshot of the state machine, in place of one that can't be sent or is too old for a backup
@@ -91,6 +103,8 @@ final class SnapshotTransfer implements Task {
             Transport transport,
             Clock clock,
             RaftOptions options,
+            long backupBytes,
+            LongPredicate isObsolete,
             Signal wakeup,
             Reports reports,
             SnapshotParts.FreshSnapshots fresh) {
@@ -101,12 +115,13 @@ final class SnapshotTransfer implements Task {
         this.wakeup = wakeup;
         this.reports = reports;
         this.fresh = fresh;
+        this.isObsolete = isObsolete;
         this.stallNanos = options.snapshotTimeout().toNanos();
         this.partBytes =
                 (int) Math.max(1, Math.min(MAX_PART_BYTES, options.maxSnapshotBytesPerSecond() / MIN_PARTS_PER_SECOND));
         this.rateLimit = new RateLimit(options.maxSnapshotBytesPerSecond(), clock.nanoTime());
         this.receiver = new SnapshotReceiver(storage);
-        this.backups = new SnapshotParts(storage, clock, partBytes, rateLimit, fresh);
+        this.backups = new SnapshotParts(storage, clock, partBytes, backupBytes, rateLimit, fresh);
     }
 
     /** Takes the request of a client that saves a backup. From any thread. */
@@ -119,7 +134,7 @@ final class SnapshotTransfer implements Task {
     void carryOut(Ready.Snapshots snapshots) {
         snapshots.sends().forEach(send -> queue.offer(new Send(send)));
         snapshots.ended().forEach(peer -> queue.offer(new End(peer)));
-        snapshots.chunks().forEach(part -> offerUnlessFull(new Part(part)));
+        snapshots.chunks().forEach(this::offerUnlessFull);
         snapshots.responses().forEach(response -> offerUnlessFull(new Answered(response)));
         if (!queue.isEmpty()) {
             wakeup.signal();
@@ -154,12 +169,23 @@ final class SnapshotTransfer implements Task {
                         + " that was received is gone from " + storage.where()));
     }
 
-    private void offerUnlessFull(Work work) {
+    /** The bytes of the chunks that are being sent or received. From any thread. */
+    long heldBytes() {
+        return waitingBytes.get() + outgoingBytes;
+    }
+
+    private void offerUnlessFull(Message.InstallSnapshot part) {
+        if (waitingBytes.get() < MAX_WAITING_BYTES && offerUnlessFull(new Part(part))) {
+            waitingBytes.addAndGet(part.data().length);
+        }
+    }
+
+    private boolean offerUnlessFull(Work work) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
-        } else {
-            queue.offer(work);
+            return false;
         }
+        return queue.offer(work);
     }
 
     @Override
@@ -170,7 +196,12 @@ final class SnapshotTransfer implements Task {
             work++;
             take(next);
         }
-        return work + sendParts() + (paused ? 0 : backups.doWork()) + tellFailures();
+        work += sendParts() + (paused ? 0 : backups.doWork()) + tellFailures();
+        outgoingBytes = backups.inFlightBytes()
+                + senders.values().stream()
+                        .mapToLong(SnapshotSender::inFlightBytes)
+                        .sum();
+        return work;
     }
 
     private void take(Work work) {
@@ -186,6 +217,7 @@ final class SnapshotTransfer implements Task {
                     .forEach(this::end);
         } else if (work instanceof Part part) {
             waiting.decrementAndGet();
+            waitingBytes.addAndGet(-part.part().data().length);
             if (received == null) {
                 receiver.take(part.part()).ifPresent(this::report);
             }
@@ -248,6 +280,15 @@ final class SnapshotTransfer implements Task {
             NodeId peer = sender.send().peer();
             if (sender.isStalled(stallNanos, now)) {
                 LOG.warn("{} does not take the snapshot at index {}; trying again", peer, sender.index());
+                end(peer);
+                work++;
+            } else if (isObsolete.test(sender.index())) {
+                // The leader keeps all entries after a snapshot that it sends, so a slow transfer would fill its disk.
+                LOG.warn(
+                        "{} receives the snapshot at index {} more slowly than the log grows; sending a newer one. If this repeats,"
+                                + " check its disk and network, and the limit on the rate of snapshots",
+                        peer,
+                        sender.index());
                 end(peer);
                 work++;
             } else if (!paused && sender.isReady(now) && rateLimit.nanosUntilFree(now) <= 0) {

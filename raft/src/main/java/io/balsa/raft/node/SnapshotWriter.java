@@ -15,7 +15,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,8 @@ final class SnapshotWriter implements Task {
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SnapshotStorage storage;
-    private final LongUnaryOperator firstIndexToKeep;
+    private final LogRetention retention;
+    private final long maxRetainedBytes;
     private final Clock clock;
     private final Signal wakeup;
     private final Reports reports;
@@ -44,11 +44,20 @@ final class SnapshotWriter implements Task {
     private volatile long failedNanos;
     private volatile boolean stopping;
 
-    /** @param firstIndexToKeep gives the first entry that stays in the log, for the index of a snapshot */
+    /** A snapshot that need not be finished. */
+    private volatile SnapshotMetadata cancelled;
+
+    /** @param maxRetainedBytes the limit for {@link StateMachine.Snapshot#retainedBytes()} */
     SnapshotWriter(
-            SnapshotStorage storage, LongUnaryOperator firstIndexToKeep, Clock clock, Signal wakeup, Reports reports) {
+            SnapshotStorage storage,
+            LogRetention retention,
+            long maxRetainedBytes,
+            Clock clock,
+            Signal wakeup,
+            Reports reports) {
         this.storage = storage;
-        this.firstIndexToKeep = firstIndexToKeep;
+        this.retention = retention;
+        this.maxRetainedBytes = maxRetainedBytes;
         this.clock = clock;
         this.wakeup = wakeup;
         this.reports = reports;
@@ -59,9 +68,42 @@ final class SnapshotWriter implements Task {
         return waiting.get() == null && !(failed && clock.nanoTime() - failedNanos < REST_NANOS);
     }
 
-    /** See {@link SnapshotStorage#costlyLogBytes}. */
-    long costlyLogBytes() {
-        return storage.costlyLogBytes();
+    LogRetention retention() {
+        return retention;
+    }
+
+    /** Whether a snapshot is being written. */
+    boolean isBusy() {
+        return waiting.get() != null;
+    }
+
+    /** The heap that only the snapshot that is being written keeps alive, in bytes. */
+    long retainedBytes() {
+        Cut cut = waiting.get();
+        return cut == null ? 0 : cut.state().retainedBytes();
+    }
+
+    /** Whether the applier must wait for this writer. */
+    boolean retainsTooMuch() {
+        return retainedBytes() > maxRetainedBytes;
+    }
+
+    /** Whether the applier will soon have to wait for this writer, if commands keep coming. */
+    boolean retainsMuch() {
+        return retainedBytes() > maxRetainedBytes / 4 * 3;
+    }
+
+    /**
+     * Stops writing the current snapshot at the next opportunity. By the applier only.
+     *
+     * @return whether none is being written
+     */
+    boolean cancel() {
+        Cut cut = waiting.get();
+        if (cut != null) {
+            cancelled = cut.metadata();
+        }
+        return cut == null;
     }
 
     /** Whether the last attempt failed. */
@@ -109,15 +151,18 @@ final class SnapshotWriter implements Task {
     private void write(StateMachine.Snapshot state, SnapshotMetadata metadata, boolean isEarly) {
         try {
             try (SnapshotStorage.Writing writing = storage.write(metadata)) {
-                state.writeTo(new Stoppable(writing.output()));
+                state.writeTo(new Stoppable(writing.output(), metadata));
                 writing.publish();
             }
         } catch (IOException | UncheckedIOException | StorageException failure) {
-            rest(metadata, failure);
+            if (!metadata.equals(cancelled)) {
+                rest(metadata, failure);
+            }
             return;
         }
         failed = false;
-        reports.add(new Input.SnapshotTaken(metadata, firstIndexToKeep.applyAsLong(metadata.index()), isEarly));
+        retention.snapshotChanged();
+        reports.add(new Input.SnapshotTaken(metadata, retention.firstIndexToKeep(metadata.index()), isEarly));
         storage.deleteOlder();
     }
 
@@ -132,16 +177,19 @@ final class SnapshotWriter implements Task {
         failed = true;
     }
 
-    /** Ends the writing of a large state when the node stops. */
+    /** Ends the writing of a large state when the node stops, or the snapshot is cancelled. */
     private final class Stoppable extends FilterOutputStream {
-        Stoppable(OutputStream output) {
+        private final SnapshotMetadata metadata;
+
+        Stoppable(OutputStream output, SnapshotMetadata metadata) {
             super(output);
+            this.metadata = metadata;
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            if (stopping) {
-                throw new InterruptedIOException("the node stops");
+            if (stopping || metadata.equals(cancelled)) {
+                throw new InterruptedIOException("the snapshot is no longer needed");
             }
             out.write(bytes, offset, length);
         }

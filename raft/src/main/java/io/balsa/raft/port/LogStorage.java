@@ -27,6 +27,17 @@ public interface LogStorage extends LogReader, AutoCloseable {
     /** Makes all appended entries durable. Returns when that is done. A failure is final for this object. */
     void sync();
 
+    /**
+     * About how much space the entries in a range take in this storage, in bytes, with headers and padding. Entries that the log does not
+     * have count as nothing. From any thread. A node limits its log by this figure; the default does not know the size of payloads.
+     *
+     * @param toIndex inclusive
+     */
+    default long sizeInBytes(long fromIndex, long toIndex) {
+        long entries = Math.min(toIndex, lastIndex()) - Math.max(fromIndex, firstIndex()) + 1;
+        return Math.max(0, entries) * LogEntry.OVERHEAD_BYTES;
+    }
+
     /** Whether there is work for {@link #idle()}. */
     default boolean hasIdleWork() {
         return false;

@@ -113,6 +113,11 @@ final class EncryptedLogStorage implements LogStorage {
     }
 
     @Override
+    public long sizeInBytes(long fromIndex, long toIndex) {
+        return log.sizeInBytes(fromIndex, toIndex);
+    }
+
+    @Override
     public long lastIndex() {
         return log.lastIndex();
     }

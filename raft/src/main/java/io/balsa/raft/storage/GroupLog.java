@@ -67,6 +67,11 @@ final class GroupLog implements LogStorage {
     }
 
     @Override
+    public long sizeInBytes(long fromIndex, long toIndex) {
+        return state.index().recordBytes(fromIndex, toIndex);
+    }
+
+    @Override
     public long firstIndex() {
         return state.index().firstIndex();
     }

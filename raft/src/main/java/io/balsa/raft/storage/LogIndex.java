@@ -90,6 +90,43 @@ final class LogIndex {
         return bytes;
     }
 
+    /** The total length of the records that hold a range of entries, as far as the log has them. */
+    synchronized long recordBytes(long fromIndex, long toIndex) {
+        long from = Math.max(fromIndex, firstIndex);
+        long to = Math.min(toIndex, lastIndex);
+        if (from > to) {
+            return 0;
+        }
+        long total = 0;
+        for (int record = recordOf(from), last = recordOf(to); record <= last; record++) {
+            total += lengths[record];
+        }
+        return total;
+    }
+
+    /** Like {@link #recordBytes}, with the padding and the replaced records between them. Only for records in segments. */
+    synchronized long segmentBytes(long fromIndex, long toIndex) {
+        long from = Math.max(fromIndex, firstIndex);
+        long to = Math.min(toIndex, lastIndex);
+        if (from > to) {
+            return 0;
+        }
+        long total = 0;
+        int end = recordOf(to) + 1;
+        for (int first = recordOf(from); first < end; ) {
+            long nextSegment = ((places[first] >>> Integer.SIZE) + 1) << Integer.SIZE;
+            int found = Arrays.binarySearch(places, first, end, nextSegment);
+            int next = found >= 0 ? found : -found - 1;
+            total += places[next - 1] + lengths[next - 1] - places[first];
+            first = next;
+        }
+        return total;
+    }
+
+    private int recordOf(long index) {
+        return floor(firstIndexes, records, index);
+    }
+
     /** The place of the first record. {@link Long#MAX_VALUE} if there is none. */
     synchronized long firstPlace() {
         return records == 0 ? Long.MAX_VALUE : places[0];

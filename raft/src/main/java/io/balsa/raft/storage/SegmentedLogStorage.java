@@ -251,6 +251,11 @@ abstract class SegmentedLogStorage implements LogStorage {
     }
 
     @Override
+    public long sizeInBytes(long fromIndex, long toIndex) {
+        return index.segmentBytes(fromIndex, toIndex);
+    }
+
+    @Override
     public long termAt(long wanted) {
         LogChecks.checkIndex(wanted, firstIndex(), lastIndex());
         return index.termAt(wanted);

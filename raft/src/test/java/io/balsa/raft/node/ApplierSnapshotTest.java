@@ -20,22 +20,22 @@ class ApplierSnapshotTest {
     private final TestMachine machine = new TestMachine();
     private final TestSnapshots snapshots = new TestSnapshots();
     private final Signal wakeup = () -> {};
-    private final SnapshotWriter writer =
-            new SnapshotWriter(snapshots, index -> index, () -> 0, wakeup, new Reports(wakeup));
+    private SnapshotWriter writer = writer(new CompactionPolicy(1 << 20, 3, 0));
     private long nowNanos;
     private long nanosPerLook;
     private final Applier applier = new Applier(
             machine,
             0,
-            new SnapshotTaker(
-                    new CompactionPolicy(1 << 20, 3, 0),
-                    Configuration.of(List.of(NodeId.of("n1"))),
-                    Optional.empty(),
-                    Optional.of(writer)),
+            new SnapshotTaker(Configuration.of(List.of(NodeId.of("n1"))), Optional.empty(), Optional.of(writer)),
             new AppendedProposals(Optional::empty),
             () -> nowNanos += nanosPerLook,
             wakeup,
             wakeup);
+
+    private SnapshotWriter writer(CompactionPolicy policy) {
+        LogRetention retention = new LogRetention(policy, new TestLog(), snapshots);
+        return new SnapshotWriter(snapshots, retention, Long.MAX_VALUE, () -> 0, wakeup, new Reports(wakeup));
+    }
 
     private static List<LogEntry> entries(long first, long last) {
         return LongStream.rangeClosed(first, last)
@@ -93,8 +93,8 @@ class ApplierSnapshotTest {
     @Test
     void afterManyEntriesASnapshotIsAnnouncedAsLongAgain() {
         Configuration one = Configuration.of(List.of(NodeId.of("n1")));
-        SnapshotTaker taker = new SnapshotTaker(
-                new CompactionPolicy(Long.MAX_VALUE, 1_000_000, 0), one, Optional.empty(), Optional.of(writer));
+        writer = writer(new CompactionPolicy(Long.MAX_VALUE, 1_000_000, 0));
+        SnapshotTaker taker = new SnapshotTaker(one, Optional.empty(), Optional.of(writer));
         taker.applied(applied(1));
         taker.request();
         assertThat(taker.mayTakeLong()).isTrue();
@@ -126,8 +126,8 @@ class ApplierSnapshotTest {
     @Test
     void aCostlyLogIsCompactedWhenMostOfItWouldGo() {
         Configuration one = Configuration.of(List.of(NodeId.of("n1")));
-        SnapshotTaker taker = new SnapshotTaker(
-                new CompactionPolicy(Long.MAX_VALUE, Long.MAX_VALUE, 3), one, Optional.empty(), Optional.of(writer));
+        writer = writer(new CompactionPolicy(Long.MAX_VALUE, Long.MAX_VALUE, 3));
+        SnapshotTaker taker = new SnapshotTaker(one, Optional.empty(), Optional.of(writer));
         long entryBytes = applied(1).sizeInBytes();
         snapshots.setCostlyLogBytes(2 * entryBytes);
         taker.applied(applied(2));

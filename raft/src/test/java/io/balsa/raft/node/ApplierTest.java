@@ -30,11 +30,7 @@ class ApplierTest {
     private final Applier applier = new Applier(
             machine,
             0,
-            new SnapshotTaker(
-                    RaftOptions.DEFAULT.compaction(),
-                    Configuration.of(List.of(NodeId.of("n1"))),
-                    Optional.empty(),
-                    Optional.empty()),
+            new SnapshotTaker(Configuration.of(List.of(NodeId.of("n1"))), Optional.empty(), Optional.empty()),
             proposals,
             () -> nowNanos,
             () -> signals++,

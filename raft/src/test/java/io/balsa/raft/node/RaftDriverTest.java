@@ -68,16 +68,27 @@ class RaftDriverTest {
         Reports reports = new Reports(wakeup);
         CoreOptions coreOptions = coreOptions(voters);
         logWriter = new LogWriter(log, options.maxUncommittedBytes(), () -> nowNanos, wakeup, wakeup);
-        snapshotWriter =
-                new SnapshotWriter(snapshots, options.compaction()::firstIndexToKeep, () -> nowNanos, wakeup, reports);
+        snapshotWriter = new SnapshotWriter(
+                snapshots,
+                new LogRetention(options.compaction(), log, snapshots),
+                Long.MAX_VALUE,
+                () -> nowNanos,
+                wakeup,
+                reports);
         Transport transport = new LookingTransport();
         transfer = new SnapshotTransfer(
-                N1, snapshots, transport, () -> nowNanos, options, wakeup, reports, new TestFreshSnapshots());
-        SnapshotTaker taker = new SnapshotTaker(
-                options.compaction(),
-                coreOptions.initialConfiguration(),
-                Optional.empty(),
-                Optional.of(snapshotWriter));
+                N1,
+                snapshots,
+                transport,
+                () -> nowNanos,
+                options,
+                Long.MAX_VALUE,
+                index -> false,
+                wakeup,
+                reports,
+                new TestFreshSnapshots());
+        SnapshotTaker taker =
+                new SnapshotTaker(coreOptions.initialConfiguration(), Optional.empty(), Optional.of(snapshotWriter));
         applier = new Applier(machine, 0, taker, pending, () -> nowNanos, wakeup, wakeup);
         RaftCore core = new RaftCore(coreOptions, new TestHardState().load(), Optional.empty(), log);
         driver = new RaftDriver(
@@ -88,6 +99,7 @@ class RaftDriverTest {
                         transport,
                         logWriter,
                         applier,
+                        Optional.of(snapshotWriter),
                         Optional.of(transfer),
                         reports,
                         pending,
@@ -95,6 +107,7 @@ class RaftDriverTest {
                         lease,
                         new MembershipWatch(N1, "test", Optional.empty(), exclusion -> {}, MemberCommands.TOOL)),
                 options,
+                options.inboxBytes(),
                 wakeup,
                 () -> new ClientResponse.NotLeader(Optional.empty()),
                 change -> {});

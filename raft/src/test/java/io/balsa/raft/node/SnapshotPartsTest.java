@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +30,8 @@ class SnapshotPartsTest extends ClusterTest {
     private final TestFreshSnapshots fresh = new TestFreshSnapshots();
     private final RequestTable table = new RequestTable(new Budget("parts", 100, Long.MAX_VALUE));
     private long nowNanos = 5;
-    private final SnapshotParts parts =
-            new SnapshotParts(storage, () -> nowNanos, PART, new RateLimit(Long.MAX_VALUE, nowNanos), fresh);
+    private final SnapshotParts parts = new SnapshotParts(
+            storage, () -> nowNanos, PART, Long.MAX_VALUE, new RateLimit(Long.MAX_VALUE, nowNanos), fresh);
 
     private void publish(long index) throws IOException {
         try (SnapshotStorage.Writing writing =
@@ -63,6 +64,31 @@ class SnapshotPartsTest extends ClusterTest {
     private static String reason(CompletableFuture<ClientResponse> answer) {
         assertThat(answer).isCompletedWithValueMatching(ClientResponse.Unavailable.class::isInstance);
         return ((ClientResponse.Unavailable) answer.join()).reason();
+    }
+
+    @Test
+    void aHundredClientsThatStallGetChunksThatFitIntoTheShareTogether() throws IOException {
+        try (SnapshotStorage.Writing writing =
+                storage.write(new SnapshotMetadata(1, 1, 5, Configuration.of(List.of(NodeId.of("n1")))))) {
+            writing.output().write(new byte[1 << 20]);
+            writing.publish();
+        }
+        long share = 2 << 20;
+        SnapshotParts limited = new SnapshotParts(
+                storage, () -> nowNanos, 256 << 10, share, new RateLimit(Long.MAX_VALUE, nowNanos), fresh);
+        List<CompletableFuture<ClientResponse>> responses = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            responses.add(table.admit(
+                    new SnapshotPartRead(ClientRequest.SnapshotPart.FIRST, 0, nowNanos, table), limited::add));
+        }
+        while (limited.doWork() > 0) {
+            nowNanos++;
+        }
+        assertThat(responses.stream()
+                        .mapToLong(each -> part(each).data().length)
+                        .sum())
+                .isBetween(share / 2, share);
+        assertThat(limited.inFlightBytes()).isBetween(share / 2, share);
     }
 
     @Test
@@ -143,8 +169,8 @@ class SnapshotPartsTest extends ClusterTest {
                 (proxy, method, arguments) -> method.getName().equals("open") && gone.getAndDecrement() > 0
                         ? Optional.empty()
                         : method.invoke(storage, arguments));
-        SnapshotParts racing =
-                new SnapshotParts(replaced, () -> nowNanos, PART, new RateLimit(Long.MAX_VALUE, nowNanos), fresh);
+        SnapshotParts racing = new SnapshotParts(
+                replaced, () -> nowNanos, PART, Long.MAX_VALUE, new RateLimit(Long.MAX_VALUE, nowNanos), fresh);
         SnapshotPartRead later = new SnapshotPartRead(new ClientRequest.SnapshotPart(10, PART), 0, nowNanos, table);
         SnapshotPartRead first = new SnapshotPartRead(ClientRequest.SnapshotPart.FIRST, 10, nowNanos, table);
         racing.add(later);

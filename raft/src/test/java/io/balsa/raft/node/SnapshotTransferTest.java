@@ -8,11 +8,13 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.threads.Signal;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,7 @@ class SnapshotTransferTest {
     private final Reports leaderReports = new Reports(wakeup);
     private final Reports followerReports = new Reports(wakeup);
     private final TestFreshSnapshots fresh = new TestFreshSnapshots();
+    private long obsoleteBelow;
     private long nowNanos = 77;
     private SnapshotTransfer sending;
     private SnapshotTransfer receiving;
@@ -50,9 +53,27 @@ class SnapshotTransferTest {
     void setUp() throws IOException {
         publish(10);
         sending = new SnapshotTransfer(
-                LEADER, from, new RecordingTransport(sent), () -> nowNanos, OPTIONS, wakeup, leaderReports, fresh);
+                LEADER,
+                from,
+                new RecordingTransport(sent),
+                () -> nowNanos,
+                OPTIONS,
+                Long.MAX_VALUE,
+                index -> index < obsoleteBelow,
+                wakeup,
+                leaderReports,
+                fresh);
         receiving = new SnapshotTransfer(
-                FOLLOWER, to, new RecordingTransport(), () -> nowNanos, OPTIONS, wakeup, followerReports, fresh);
+                FOLLOWER,
+                to,
+                new RecordingTransport(),
+                () -> nowNanos,
+                OPTIONS,
+                Long.MAX_VALUE,
+                index -> false,
+                wakeup,
+                followerReports,
+                fresh);
     }
 
     private void publish(long index) throws IOException {
@@ -121,6 +142,34 @@ class SnapshotTransferTest {
 
     private void assertWhole() {
         assertThat(to.latest()).isEqualTo(from.latest());
+    }
+
+    @Test
+    void aTransferEndsWhenTheLogCannotKeepTheEntriesAfterItsSnapshot() {
+        beginSending(1);
+        transferUntilStored(3);
+        assertThat(leaderReports.poll()).isNull();
+        obsoleteBelow = 11;
+        assertThat(parts()).isEmpty();
+        assertThat(leaderReports.poll()).isEqualTo(new Input.SnapshotSendEnded(FOLLOWER));
+    }
+
+    @Test
+    void chunksDoNotPileUpBeforeASlowDisk() {
+        byte[] data = new byte[256 << 10];
+        Message.InstallSnapshot chunk = new Message.InstallSnapshot(
+                LEADER,
+                FOLLOWER,
+                1,
+                new SnapshotDescription(from.latest().orElseThrow().metadata(), 1 << 30, 0),
+                1,
+                data,
+                0);
+        receiving.carryOut(new Ready.Snapshots(
+                List.of(), List.of(), Collections.nCopies(60, chunk), List.of(), Optional.empty(), 0));
+        assertThat(receiving.heldBytes()).isEqualTo(2 << 20);
+        receiving.doWork();
+        assertThat(receiving.heldBytes()).isZero();
     }
 
     @Test

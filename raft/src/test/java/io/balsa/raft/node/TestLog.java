@@ -19,6 +19,17 @@ class TestLog implements LogStorage {
     private volatile boolean leavesIdleWork;
     private volatile boolean hasIdleWork;
     private volatile int idles;
+    private volatile long bytesPerEntry = LogEntry.OVERHEAD_BYTES;
+
+    /** Sets the space that each entry takes, whatever its payload. */
+    void setBytesPerEntry(long value) {
+        bytesPerEntry = value;
+    }
+
+    @Override
+    public long sizeInBytes(long fromIndex, long toIndex) {
+        return Math.max(0, Math.min(toIndex, lastIndex()) - Math.max(fromIndex, firstIndex()) + 1) * bytesPerEntry;
+    }
 
     /** From now on a sync waits for {@link #openGate}. */
     synchronized void closeGate() {

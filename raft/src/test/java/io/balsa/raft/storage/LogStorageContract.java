@@ -73,6 +73,25 @@ public abstract class LogStorageContract {
         assertThat(log.termAt(4)).isEqualTo(2);
     }
 
+    /** The upper limits leave space for padding. */
+    @Test
+    void theSizeOfARangeCountsItsEntriesAlsoAfterARestart() {
+        int bytes = 100_000;
+        for (long index = 1; index <= 6; index++) {
+            log.append(List.of(new LogEntry(index, 1, EntryType.COMMAND, 0, new byte[index > 3 ? 2 * bytes : bytes])));
+            log.sync();
+            if (index == 4) {
+                reopen();
+            }
+        }
+        assertThat(log.sizeInBytes(2, 2)).isBetween(100_000L, 120_000L);
+        assertThat(log.sizeInBytes(3, 5)).isBetween(500_000L, 560_000L);
+        assertThat(log.sizeInBytes(0, Long.MAX_VALUE)).isBetween(900_000L, 1_000_000L);
+        assertThat(log.sizeInBytes(7, Long.MAX_VALUE)).isZero();
+        log.truncatePrefix(4);
+        assertThat(log.sizeInBytes(5, 6)).isBetween(400_000L, 440_000L);
+    }
+
     @Test
     void everyFieldOfAnEntryComesBack() {
         List<LogEntry> all = new ArrayList<>();

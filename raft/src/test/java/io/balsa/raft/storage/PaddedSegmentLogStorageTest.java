@@ -1,9 +1,23 @@
 package io.balsa.raft.storage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.raft.adapter.LogStorageKind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class PaddedSegmentLogStorageTest extends SegmentedLogStorageContract {
     PaddedSegmentLogStorageTest() {
         super(LogStorageKind.SEGMENT_PADDED);
+    }
+
+    @Test
+    void paddingCountsInTheSizeOfTheLog() {
+        for (long index = 1; index <= 11; index++) {
+            log.append(List.of(Entries.entry(index, 1)));
+            log.sync();
+        }
+        // The padding at the end of each of the small segments does not count.
+        assertThat(log.sizeInBytes(1, 11)).isGreaterThan(5 * 4096);
     }
 }

@@ -66,6 +66,11 @@ class SharedGroupLogsTest extends LogStorageContract {
         }
 
         @Override
+        public long sizeInBytes(long fromIndex, long toIndex) {
+            return log.sizeInBytes(fromIndex, toIndex);
+        }
+
+        @Override
         public void beforeWrite() {
             turn++;
             for (int i = 0; i < OTHERS; i++) {

@@ -104,6 +104,7 @@ final class NodeAssembly {
                 .onRoleChange(description.roleListener)
                 .daemon(description.daemon)
                 .clientAddress(clientAddress)
+                .memory(memory)
                 .options(options));
         stateMachine.measureIdle(() -> node.idle().toMillis());
         commands.join(node, transport);

@@ -1,0 +1,101 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.Entries;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.port.ClientResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps new entries out of the log while its disk or the snapshot writer is behind. A leader rejects commands, and a follower drops
+ * entries. Heartbeats, votes and a leader's keep-alives are not affected. Used by the driver only.
+ */
+final class Backpressure {
+    /** The log is asked for its size after this many bytes. */
+    private static final long SIZE_CHECK_BYTES = 1 << 20;
+
+    /** A sync may pad the log up to the end of a block. */
+    private static final long PADDING_BYTES = 4096;
+
+    private static final Optional<ClientResponse> DISK_IS_BEHIND = Optional.of(new ClientResponse.Busy(
+            "too many bytes wait for the leader's disk, which is too slow for them; check that disk"));
+    private static final Optional<ClientResponse> SNAPSHOT_IS_BEHIND = Optional.of(
+            new ClientResponse.Busy(
+                    "commands arrive faster than the leader writes its snapshot; a retry can succeed. If this persists, check its disk"));
+
+    private final LogWriter logWriter;
+    private final Optional<SnapshotWriter> snapshotWriter;
+    private final BooleanSupplier isApplying;
+
+    private long uncheckedBytes;
+    /** The latest snapshot when the size of the log was checked. */
+    private long checkedSnapshotIndex = -1;
+
+    private boolean wasFull;
+
+    /** @param isApplying whether committed entries wait for the state machine */
+    Backpressure(LogWriter logWriter, Optional<SnapshotWriter> snapshotWriter, BooleanSupplier isApplying) {
+        this.logWriter = logWriter;
+        this.snapshotWriter = snapshotWriter;
+        this.isApplying = isApplying;
+    }
+
+    /** Notes that the log grows. */
+    void appended(Ready.Append append) {
+        uncheckedBytes += Entries.sizeOf(append.entries()) + PADDING_BYTES;
+    }
+
+    /** The response to an ordinary command, if it must not be appended now. */
+    Optional<ClientResponse> rejection() {
+        if (logWriter.isFull()) {
+            // The followers may commit without this disk, so the core's limit does not cover what waits for it.
+            return DISK_IS_BEHIND;
+        }
+        // Before the applier has to wait, since keep-alives would then wait too.
+        boolean retainsMuch = snapshotWriter.isPresent() && snapshotWriter.get().retainsMuch();
+        return retainsMuch || awaitsSnapshot() ? SNAPSHOT_IS_BEHIND : Optional.empty();
+    }
+
+    /** Whether a message has entries that must not be appended now. */
+    boolean dropsEntriesOf(Message.AppendEntries append) {
+        return !append.entries().isEmpty() && (logWriter.isFull() || awaitsSnapshot());
+    }
+
+    /** The heartbeat in a message. To the leader it looks as if the entries had been lost on the network, and it sends them again. */
+    static Message withoutEntries(Message.AppendEntries append) {
+        return new Message.AppendEntries(
+                append.from(),
+                append.to(),
+                append.term(),
+                append.prevLogIndex(),
+                append.prevLogTerm(),
+                List.of(),
+                append.leaderCommit(),
+                append.matchIndex(),
+                append.round());
+    }
+
+    /**
+     * Whether the log is full, and a snapshot that will shorten it is on its way. Only work that finishes without further entries is
+     * waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows.
+     */
+    private boolean awaitsSnapshot() {
+        if (snapshotWriter.isEmpty()) {
+            return false;
+        }
+        SnapshotWriter writer = snapshotWriter.get();
+        return isFull(writer.retention()) && !writer.hasFailed() && (writer.isBusy() || isApplying.getAsBoolean());
+    }
+
+    private boolean isFull(LogRetention retention) {
+        long snapshotIndex = retention.snapshotIndex();
+        if (uncheckedBytes >= SIZE_CHECK_BYTES || snapshotIndex != checkedSnapshotIndex) {
+            uncheckedBytes = 0;
+            checkedSnapshotIndex = snapshotIndex;
+            wasFull = retention.isFull();
+        }
+        return wasFull;
+    }
+}

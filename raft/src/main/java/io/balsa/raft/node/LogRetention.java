@@ -1,0 +1,104 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.SnapshotStorage;
+
+/**
+ * Bounds the log in terms of the state's size: applies a {@link CompactionPolicy} to the actual sizes of the log and of the latest
+ * snapshot. The log has three parts, and each has a limit: the entries that are kept before the snapshot, those after it, and those that a
+ * follower will need once it has received an older snapshot. Thread-safe.
+ */
+final class LogRetention {
+    /** The log may always grow by this much while a snapshot is written or sent, however short the policy's interval is. */
+    static final long MIN_SLACK_BYTES = 64L << 20;
+
+    /** A log in memory that has a few large entries is not compacted before it has this size. */
+    static final long MIN_COSTLY_BYTES = 8L << 20;
+
+    private final CompactionPolicy policy;
+    private final LogStorage log;
+    private final SnapshotStorage snapshots;
+
+    // Copies, since the storage holds its lock while it waits for the disk.
+    private volatile long snapshotIndex;
+    private volatile long snapshotBytes;
+
+    LogRetention(CompactionPolicy policy, LogStorage log, SnapshotStorage snapshots) {
+        this.policy = policy;
+        this.log = log;
+        this.snapshots = snapshots;
+        snapshotChanged();
+    }
+
+    /** Notes that a snapshot was written or installed. */
+    synchronized void snapshotChanged() {
+        snapshots.latest().ifPresent(this::note);
+    }
+
+    private void note(SnapshotDescription latest) {
+        snapshotBytes = latest.sizeBytes();
+        snapshotIndex = latest.metadata().index();
+    }
+
+    /** The last entry in the latest snapshot; 0 without one. */
+    long snapshotIndex() {
+        return snapshotIndex;
+    }
+
+    /** Whether the policy demands a snapshot, by the bytes and entries that were applied since the last one. */
+    boolean isDue(long bytes, long entries) {
+        return policy.isDue(bytes, entries, snapshotBytes);
+    }
+
+    /** Whether the log costs more than a snapshot, and a snapshot would delete much of it. */
+    boolean isCostly(long bytes, long entries) {
+        return entries >= policy.keptEntries() ? bytes >= snapshots.costlyLogBytes() : bytes >= intervalBytes();
+    }
+
+    /** Whether a range of entries takes the space of a whole interval. With padding, they take much more than their own size. */
+    boolean fillsInterval(long fromIndex, long toIndex) {
+        return log.sizeInBytes(fromIndex, toIndex) >= policy.intervalBytes(snapshotBytes);
+    }
+
+    private long intervalBytes() {
+        long interval = policy.intervalBytes(snapshotBytes);
+        return policy.limitsKeptBytes()
+                ? Math.min(interval, Math.max(MIN_COSTLY_BYTES, snapshots.costlyLogBytes()))
+                : interval;
+    }
+
+    /** The first index that stays in the log after a snapshot. */
+    long firstIndexToKeep(long index) {
+        long low = policy.firstIndexToKeep(index);
+        if (!policy.limitsKeptBytes()) {
+            return low;
+        }
+        long maxBytes = intervalBytes() / 2;
+        long high = index + 1;
+        while (low < high) {
+            long middle = low + (high - low) / 2;
+            if (log.sizeInBytes(middle, index) <= maxBytes) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    /** Whether the log after the latest snapshot has reached its limit, because the next snapshot is late. */
+    boolean isFull() {
+        return isFullAfter(snapshotIndex);
+    }
+
+    /** Whether a snapshot was replaced so long ago that the log can't keep the entries after it any longer. */
+    boolean isObsolete(long index) {
+        return index < snapshotIndex && isFullAfter(index);
+    }
+
+    private boolean isFullAfter(long index) {
+        long slack = Math.max(MIN_SLACK_BYTES, snapshotBytes);
+        return log.sizeInBytes(index + 1, Long.MAX_VALUE) - slack >= intervalBytes();
+    }
+}

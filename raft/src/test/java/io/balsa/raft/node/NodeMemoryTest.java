@@ -1,0 +1,138 @@
+package io.balsa.raft.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.memory.MemoryLogStorage;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
+import io.balsa.raft.port.SnapshotStorage;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** Entries, results and snapshots in progress stay within their shares of the memory budget. */
+class NodeMemoryTest {
+    private static final CompactionPolicy OFTEN = new CompactionPolicy(1 << 30, 3, 0);
+    private static final byte[] SMALL = new byte[1];
+    private static final byte[] LARGE = new byte[1 << 20];
+
+    private final MemoryLogStorage log = new MemoryLogStorage();
+    private final TestSnapshots snapshots = new TestSnapshots();
+
+    @Test
+    void applyingWaitsWhileASnapshotRetainsItsShareAndHeartbeatsAreStillAcknowledged() {
+        SteppedNode node = SteppedNode.follower(OFTEN, log, snapshots);
+        MemoryShare share = node.budget.share(MemoryBudget.Use.SNAPSHOTS);
+        node.writes = false;
+        node.machine.retainedPerEntry = 1 << 20;
+        for (int i = 0; i < 50; i++) {
+            node.sent.clear();
+            node.replicate(SMALL);
+            assertThat(node.sent).isNotEmpty();
+        }
+        assertThat(share.usedBytes()).isBetween(share.limitBytes() / 2, share.limitBytes());
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(3 + 5);
+        assertThat(node.parts.applier.idleNanos()).isLessThanOrEqualTo(1_000_000);
+
+        node.writes = true;
+        node.run();
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(50);
+        assertThat(share.usedBytes()).isZero();
+    }
+
+    @Test
+    void aLeaderRejectsCommandsBeforeKeepAlivesWouldHaveToWait() {
+        SteppedNode node = SteppedNode.leader(OFTEN, log, snapshots);
+        node.writes = false;
+        node.machine.retainedPerEntry = 100_000;
+        ClientResponse last = null;
+        for (int i = 0; i < 100; i++) {
+            last = node.propose(SMALL, false);
+        }
+        assertThat(last).isInstanceOf(ClientResponse.Busy.class);
+        for (int i = 0; i < 100; i++) {
+            node.pass(100);
+        }
+        assertThat(node.leads()).isTrue();
+        assertThat(node.propose(SMALL, true)).isInstanceOf(ClientResponse.Applied.class);
+    }
+
+    @Test
+    void aReceivedSnapshotCancelsTheOneThatRetainsTheFormerState() throws IOException {
+        SteppedNode node = SteppedNode.follower(OFTEN, log, snapshots);
+        node.writes = false;
+        node.machine.stateBytes = 1_000;
+        for (int i = 0; i < 3; i++) {
+            node.replicate(SMALL);
+        }
+        assertThat(node.machine.openSnapshots).isEqualTo(1);
+        node.install(received(100));
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(3);
+
+        node.writes = true;
+        node.run();
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(100);
+        assertThat(node.machine.openSnapshotsAtRestore).isZero();
+        assertThat(node.machine.writtenBytes).isZero();
+        assertThat(node.parts.snapshotWriter.orElseThrow().isReady()).isTrue();
+    }
+
+    private SnapshotDescription received(long index) throws IOException {
+        Configuration members = Configuration.of(List.of(SteppedNode.SELF, SteppedNode.LEADER));
+        try (SnapshotStorage.Writing writing = snapshots.write(new SnapshotMetadata(index, 1, 0, members))) {
+            new DataOutputStream(writing.output()).writeLong(index);
+            return writing.publish();
+        }
+    }
+
+    @Test
+    void largeResultsOfOneBatchAreHandedOverOneByOne() {
+        SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
+        node.machine.resultBytes = 1 << 20;
+        AtomicInteger pending = new AtomicInteger();
+        node.machine.beforeApply = () -> assertThat(pending.getAndIncrement()).isZero();
+        for (int i = 0; i < 20; i++) {
+            CompletableFuture<?> unused = node.submit(SMALL, false).thenRun(pending::decrementAndGet);
+        }
+        node.pass(2);
+        assertThat(node.parts.applier.lastApplied()).isGreaterThan(20);
+    }
+
+    @Test
+    void aLeaderHoldsLargeEntriesForAtMostHalfOfTheShare() {
+        SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
+        MemoryShare share = node.budget.share(MemoryBudget.Use.LOG);
+        List<CompletableFuture<ClientResponse>> responses = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            responses.add(node.submit(LARGE, false));
+        }
+        node.parts.driver.doWork();
+        assertThat(share.usedBytes()).isBetween(share.limitBytes() / 8, share.limitBytes() / 2);
+        node.pass(2);
+        assertThat(responses).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void replayReadsALongLogInSmallSteps() {
+        SteppedNode before = SteppedNode.follower(CompactionPolicy.DEFAULT, log, snapshots);
+        for (int i = 0; i < 60; i++) {
+            before.replicate(LARGE);
+        }
+        SteppedNode node = SteppedNode.follower(CompactionPolicy.DEFAULT, log, snapshots);
+        MemoryShare share = node.budget.share(MemoryBudget.Use.LOG);
+        AtomicLong max = new AtomicLong();
+        node.machine.beforeApply = () -> max.accumulateAndGet(share.usedBytes(), Math::max);
+        node.replicate(SMALL);
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(61);
+        assertThat(max.get()).isBetween((long) LARGE.length, share.limitBytes() / 6);
+    }
+}

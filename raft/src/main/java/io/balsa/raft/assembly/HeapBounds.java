@@ -65,7 +65,6 @@ public record HeapBounds(long heapBytes) {
                 maxFrameBytes,
                 usual.maxConnections(),
                 usual.maxRequestsPerConnection(),
-                underWay(usual.maxRequestBytes()),
                 usual.maxUnsentBytes(),
                 usual.handshakeTimeoutMillis(),
                 usual.idleTimeoutMillis(),

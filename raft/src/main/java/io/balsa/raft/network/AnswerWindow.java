@@ -1,129 +1,82 @@
 package io.balsa.raft.network;
 
-import io.balsa.raft.port.ClientResponse;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import io.balsa.raft.network.TieredShare.Tier;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the bytes of large answers, and of those to watches, that wait to be sent to one client. A few small reads may ask for gigabytes,
- * faster than a connection can carry them. An answer that does not fit is dropped. Its read is repeated when there is space, and a watch
- * ends. Thread-safe.
+ * The memory of the responses that wait to be sent to one client, as a part of the server's share for responses. A few small reads may ask
+ * for gigabytes, faster than a connection can carry them. An answer that does not fit is dropped: its read waits in {@link WaitingReads},
+ * and a watch ends. Thread-safe.
  */
 final class AnswerWindow {
-    /** Smaller answers are not counted. The limit of requests limits them too. */
-    private static final int SMALL_BYTES = 4 << 10;
-
-    /** What an answer to a watch counts beside its content. A watch has any number of them, so the limit of requests does not limit them. */
-    private static final int PUSHED_BYTES = 128;
-
     /** The size of the window. It is larger than the largest answer. */
     private static final long MAX_BYTES = 4 << 20;
 
-    /** A read whose answer was dropped. */
-    interface Dropped {
-        /**
-         * There is space now.
-         *
-         * @param reserved the bytes that are reserved for the new answer
-         */
-        void serveAgain(long reserved);
+    /** Up to here the window counts as empty, and takes one answer of any size. It takes no more while memory is scarce. */
+    private static final long MIN_BYTES = 64 << 10;
 
-        /** The timeout of the read is over. */
-        void timeOut();
+    private final TieredShare responses;
+    private final AnswerTurns turns;
+    private final AtomicLong taken = new AtomicLong();
+    private volatile boolean isSlow;
+
+    AnswerWindow(ClientCapacity capacity) {
+        this.responses = capacity.responses();
+        this.turns = capacity.turns();
     }
 
-    private record Waiting(long bytes, long endNanos, Dropped request) {}
-
-    private final LongSupplier nanoTime;
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
-    private long taken;
-    private boolean serving;
-
-    AnswerWindow(LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
+    /** Whether the client has read enough for another answer. */
+    boolean isOpenFor(long bytes) {
+        long before = taken.get();
+        return before <= MIN_BYTES || (before + bytes <= MAX_BYTES && !responses.isScarce());
     }
 
-    /** The bytes that a response uses in the window; 0 if it is not counted. */
-    static long bytesOf(ClientResponse response) {
-        if (!(response instanceof ClientResponse.Answer answer)) {
-            return 0;
+    /** Charges an answer that the client can get again by another read. */
+    boolean tryTake(long bytes) {
+        return isOpenFor(bytes)
+                && (bytes > TieredShare.LARGE_BYTES
+                        ? counted(turns.tryCharge(bytes, isSlow), bytes)
+                        : tryTake(Tier.SMALL, bytes));
+    }
+
+    /** Charges a response whatever this client has not read yet. */
+    boolean tryTake(Tier tier, long bytes) {
+        return counted(responses.tryCharge(tier, bytes), bytes);
+    }
+
+    private boolean counted(boolean isCharged, long bytes) {
+        if (isCharged) {
+            count(bytes);
         }
-        int length = answer.answer().length;
-        return answer.hasMore() ? PUSHED_BYTES + length : length > SMALL_BYTES ? length : 0;
+        return isCharged;
     }
 
-    /** Reserves space for an answer to a watch. */
-    synchronized boolean tryTake(long bytes) {
-        if (!fits(bytes)) {
-            return false;
-        }
-        taken += bytes;
-        return true;
+    /** Charges bytes that are held already. */
+    void take(long bytes) {
+        responses.charge(bytes);
+        count(bytes);
     }
 
-    /**
-     * Reserves space for an answer.
-     *
-     * @param timeoutMillis how long the client waits for the answer
-     * @param request is repeated later if there is no space now
-     * @return false if the answer must be dropped
-     */
-    synchronized boolean take(long bytes, long timeoutMillis, Dropped request) {
-        if (fits(bytes)) {
-            taken += bytes;
-            return true;
-        }
-        waiting.add(new Waiting(bytes, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), request));
-        return false;
+    /** Adds bytes that {@link AnswerTurns} has charged. */
+    void count(long bytes) {
+        taken.addAndGet(bytes);
     }
 
-    /** Releases space: an answer was sent, will never be sent, or is smaller than the reserved space. */
-    void giveBack(long bytes) {
-        synchronized (this) {
-            taken -= bytes;
-            if (serving) {
-                // Called by a read that the loop below repeats. The loop continues with the next one.
-                return;
-            }
-            serving = true;
-        }
-        try {
-            for (Runnable next = next(); next != null; next = next()) {
-                next.run();
-            }
-        } finally {
-            synchronized (this) {
-                serving = false;
-            }
+    /** A response was sent, will never be sent, or is smaller than what was reserved for it. */
+    void release(long bytes) {
+        if (bytes > 0) {
+            taken.addAndGet(-bytes);
+            responses.release(bytes);
+            turns.grant();
         }
     }
 
-    /** The next read that can be repeated or has timed out; null if there is none. */
-    private synchronized Runnable next() {
-        Waiting first = waiting.peek();
-        if (first == null) {
-            return null;
-        }
-        if (first.endNanos() - nanoTime.getAsLong() <= 0) {
-            waiting.remove();
-            return first.request()::timeOut;
-        }
-        if (!fits(first.bytes())) {
-            return null;
-        }
-        waiting.remove();
-        taken += first.bytes();
-        return () -> first.request().serveAgain(first.bytes());
+    /** Whether the client has lately read more slowly than the server wrote. */
+    boolean isSlow() {
+        return isSlow;
     }
 
-    /** The client has disconnected. */
-    synchronized void clear() {
-        waiting.clear();
-    }
-
-    private boolean fits(long bytes) {
-        return taken == 0 || taken + bytes <= MAX_BYTES;
+    void setSlow(boolean slow) {
+        isSlow = slow;
     }
 }

@@ -18,8 +18,16 @@ public final class ClientCapacity {
     /** The heap of an idle connection with TLS. */
     public static final int TLS_CONNECTION_BYTES = 16_000;
 
+    /** The objects of a request in flight beside its content, with those of a small response. */
+    static final int REQUEST_BYTES = 512;
+
+    private static final int ARRAY_HEADER_BYTES = 16;
     private static final Logger LOG = LoggerFactory.getLogger(ClientCapacity.class);
 
+    private final TieredShare requests;
+    private final TieredShare responses;
+    private final AnswerTurns turns;
+    private final long regionBytes;
     private final MemoryShare connectionMemory;
     private final int connectionBytes;
     private final AtomicInteger connections = new AtomicInteger();
@@ -27,6 +35,11 @@ public final class ClientCapacity {
 
     /** @param tls of the ports, which decides what a connection costs */
     public ClientCapacity(MemoryBudget memory, Tls tls) {
+        this.requests = new TieredShare(memory.share(MemoryBudget.Use.REQUESTS));
+        this.responses = new TieredShare(memory.share(MemoryBudget.Use.RESPONSES));
+        this.turns = new AnswerTurns(responses);
+        // As G1 chooses it: 1/2048 of the heap, rounded up to a power of two, from 1 to 32 MiB.
+        this.regionBytes = Math.min(32 << 20, Long.highestOneBit(Math.max(1 << 20, memory.heapBytes() / 2048) * 2 - 1));
         this.connectionMemory = memory.share(MemoryBudget.Use.CONNECTIONS);
         this.connectionBytes = tls.context().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
     }
@@ -71,6 +84,29 @@ public final class ClientCapacity {
     /** The connections of clients now, beside their limit. */
     public ConnectionCounts connections(int max) {
         return new ConnectionCounts(connections.get(), max, rejected.get());
+    }
+
+    TieredShare requests() {
+        return requests;
+    }
+
+    TieredShare responses() {
+        return responses;
+    }
+
+    AnswerTurns turns() {
+        return turns;
+    }
+
+    /** The heap of a request in flight whose frame has this length. */
+    long requestBytes(int length) {
+        return REQUEST_BYTES + arrayBytes(length);
+    }
+
+    /** The heap of a byte array. G1 gives whole regions to one of half a region or more. */
+    long arrayBytes(int length) {
+        long bytes = (long) ARRAY_HEADER_BYTES + length;
+        return bytes < regionBytes / 2 ? bytes : (bytes + regionBytes - 1) / regionBytes * regionBytes;
     }
 
     /** Counts a connection until it closes. Returns false, and counts a rejection, if there are {@code max} already. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.network.TieredShare.Tier;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -14,9 +15,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.internal.OutOfDirectMemoryError;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,10 +34,32 @@ import org.slf4j.LoggerFactory;
  * bytes: {@link #channelRead0} reads a request, {@link #serve} passes
  * it to the {@link RaftService}, and {@link #writeAnswers} sends the responses. Responses that are ready at the same time are sent in one
  * write.
+ *
+ * <p>Requests and responses are charged to the {@link ClientCapacity} for as long as they are held. A request that does not fit is rejected.
+ * A read whose answer does not fit waits in {@link WaitingReads}. A client that stalls loses the memory that others need ({@link #check}).
  */
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class ClientConnection extends SimpleChannelInboundHandler<Object> {
+    /** After this many checks without progress, a transfer has stalled. A long pause of this process counts as one check. */
+    static final int STALLED_CHECKS = 4;
+
+    private static final long CHECK_MILLIS = 500;
+
+    /** A response up to this size is covered by the charge of its request, until it is written. */
+    private static final int COVERED_BYTES = 256;
+
+    /** The objects of a response beside its content. */
+    private static final int RESPONSE_BYTES = 128;
+
+    private static final int STATUS_BYTES = 2 << 10;
+
+    /** So many small keep-alives and releases of each client are admitted whatever the other clients hold. */
+    private static final int GUARANTEED_REQUESTS = 2;
+
+    /** Rejections are not charged, so only this many wait for the end of a read. */
+    private static final int MAX_QUEUED_REJECTIONS = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final ClientResponseFrame KEEP_ALIVE = ClientResponseFrame.newBuilder()
             .setKeepAlive(ClientResponseFrame.KeepAlive.getDefaultInstance())
@@ -42,8 +67,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private final RaftService service;
     private final ServiceLimits limits;
-    private final ByteBudget ordinaryBudget;
-    private final ByteBudget upkeepBudget;
+    private final ClientCapacity capacity;
     private final RefusalLog refusals;
     private final String host;
     // Used by any thread.
@@ -51,7 +75,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final Queue<Answered> answers = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
-    private final AnswerWindow window = new AnswerWindow(System::nanoTime);
+    private final AnswerWindow window;
     // Used on the event loop only.
     private final Map<Long, ClientRequest> pending = new HashMap<>();
     /** The number of pending requests of each {@link RequestKind}. */
@@ -59,30 +83,38 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private ChannelHandlerContext context;
     private Runnable writeAnswers;
-    /** The space in the window of answers that were taken from the queue and are not written yet. */
+    private ResponseWriter writer;
+    /** The request that is arriving; null if there is none. */
+    private IncomingFrame incoming;
+    /** Null until a read has to wait. */
+    private WaitingReads waiting;
+    /** The charge of responses that were taken from the queue and are not written yet. */
     private long leavingBytes;
 
+    private int queuedRejections;
+    private boolean isCheckScheduled;
     private boolean closing;
 
-    /** A response, and the request that it belongs to. */
-    private record Answered(long id, ClientRequest request, ClientResponse response) {
+    /**
+     * A response, and the request that it belongs to.
+     *
+     * @param request null if it was rejected at once
+     * @param requestBytes the charge of the request, if this response ends it
+     * @param responseBytes the charge of the response in the window
+     */
+    private record Answered(
+            long id, ClientRequest request, long requestBytes, ClientResponse response, long responseBytes) {
         boolean hasMore() {
             return response instanceof ClientResponse.Answer answer && answer.hasMore();
         }
     }
 
-    /** @param upkeepBudget for requests of the kind {@link RequestKind#UPKEEP}; ordinaryBudget is for all others */
     ClientConnection(
-            RaftService service,
-            ServiceLimits limits,
-            ByteBudget ordinaryBudget,
-            ByteBudget upkeepBudget,
-            RefusalLog refusals,
-            String host) {
+            RaftService service, ServiceLimits limits, ClientCapacity capacity, RefusalLog refusals, String host) {
         this.service = service;
         this.limits = limits;
-        this.ordinaryBudget = ordinaryBudget;
-        this.upkeepBudget = upkeepBudget;
+        this.capacity = capacity;
+        this.window = new AnswerWindow(capacity);
         this.refusals = refusals;
         this.host = host;
     }
@@ -91,25 +123,56 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     public void handlerAdded(ChannelHandlerContext newContext) {
         context = newContext;
         writeAnswers = this::writeAnswers;
+        writer = new ResponseWriter(
+                context, capacity.responses(), window, limits.maxUnsentBytes(), this::advanceWaiting);
+        context.pipeline().get(FrameDecoder.class).gatherBy(length -> {
+            incoming = new IncomingFrame(capacity, length);
+            scheduleCheck();
+            return incoming;
+        });
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext sameContext, ByteBuf bytes) throws MalformedFrameException {
-        if (closing || !context.channel().isActive()) {
-            return;
+    protected void channelRead0(ChannelHandlerContext sameContext, Object message) throws IOException {
+        boolean isWanted = !closing && context.channel().isActive();
+        if (message instanceof IncomingFrame frame) {
+            incoming = null;
+            try {
+                if (isWanted && frame.isRejected()) {
+                    reject(frame.correlationId(), capacity.requests().exhausted());
+                } else if (isWanted) {
+                    read(frame.content(), frame.content().length, frame);
+                }
+            } finally {
+                frame.release();
+            }
+        } else if (isWanted) {
+            ByteBuf bytes = (ByteBuf) message;
+            int size = bytes.readableBytes();
+            byte[] content = Scratch.ofThread().ofAtLeast(size);
+            bytes.getBytes(bytes.readerIndex(), content, 0, size);
+            read(content, size, null);
         }
-        int size = bytes.readableBytes();
-        byte[] content = Scratch.ofThread().ofAtLeast(size);
-        bytes.getBytes(bytes.readerIndex(), content, 0, size);
+    }
+
+    /** @param gathered null if the frame has arrived in one read */
+    private void read(byte[] content, int size, IncomingFrame gathered) throws MalformedFrameException {
         CommonFrames.Numbered<ClientRequest> common = CommonFrames.readRequest(content, size);
         if (common != null) {
-            serve(common.id(), common.content(), size);
+            serve(common.id(), common.content(), size, gathered);
             return;
         }
-        ClientRequestFrame frame = Frames.decode(ClientRequestFrame.parser(), bytes);
+        ClientRequestFrame frame =
+                Frames.parse(ClientRequestFrame.parser(), gathered == null ? Arrays.copyOf(content, size) : content);
         if (frame.hasKeepAlive()) {
             endWatch(pending.get(frame.getKeepAlive().getEndedWatch()));
-            context.writeAndFlush(Frames.encode(context.alloc(), KEEP_ALIVE));
+            FrameBatch batch = FrameBatch.ofThread();
+            try {
+                batch.add(KEEP_ALIVE);
+                write(batch);
+            } finally {
+                batch.clear();
+            }
             return;
         }
         ClientRequest request = ClientCodec.fromFrame(frame);
@@ -117,7 +180,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
         serve(
                 frame.getCorrelationId(),
                 isWatched ? watched(frame.getCorrelationId(), (ClientRequest.Read) request) : request,
-                size);
+                size,
+                gathered);
     }
 
     private ClientRequest watched(long id, ClientRequest.Read read) {
@@ -146,30 +210,72 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
         @Override
         public boolean take(ClientResponse.Answer answer) {
-            if (!window.tryTake(AnswerWindow.bytesOf(answer))) {
+            // A watch has any number of answers, so the charge of its request covers none.
+            long bytes = RESPONSE_BYTES + capacity.arrayBytes(answer.answer().length);
+            if (!window.tryTake(bytes)) {
                 return false;
             }
-            enqueue(new Answered(id, request, answer));
+            enqueue(new Answered(id, request, 0, answer, bytes));
             return true;
         }
     }
 
-    private void serve(long id, ClientRequest request, int size) throws MalformedFrameException {
+    private void serve(long id, ClientRequest request, int size, IncomingFrame gathered)
+            throws MalformedFrameException {
         FrameChecks.require(!pending.containsKey(id), "a correlation id that another request still uses");
         RequestKind kind = RequestKind.of(request);
-        ByteBudget budget = kind == RequestKind.UPKEEP ? upkeepBudget : ordinaryBudget;
-        boolean isBusy = counts[kind.place()] >= limits.maxRequestsPerConnection() || !budget.tryReserve(size);
-        pending.put(id, request);
-        counts[kind.place()]++;
-        if (isBusy) {
-            answered(new Answered(id, request, new ClientResponse.Busy()));
+        if (counts[kind.place()] >= limits.maxRequestsPerConnection()) {
+            reject(
+                    id,
+                    new ClientResponse.Busy("this connection has " + limits.maxRequestsPerConnection()
+                            + " requests in flight, which is its limit; a retry can succeed"));
             return;
         }
-        submit(request).whenComplete((response, failure) -> {
-            budget.release(size);
-            ClientResponse outcome = failure == null && response != null ? response : failed(request, failure);
-            answered(new Answered(id, request, outcome));
-        });
+        long bytes = capacity.requestBytes(size);
+        if ((gathered == null || gathered.takeCharge() == 0) && !tryCharge(request, kind, size, bytes)) {
+            reject(id, capacity.requests().exhausted());
+            return;
+        }
+        pending.put(id, request);
+        counts[kind.place()]++;
+        if (waiting != null && waiting.isFull() && request instanceof ClientRequest.Read) {
+            waiting.defer(new WaitingRead(id, request, bytes));
+        } else {
+            execute(id, request, bytes, null);
+        }
+    }
+
+    private boolean tryCharge(ClientRequest request, RequestKind kind, int size, long bytes) {
+        TieredShare requests = capacity.requests();
+        if (size > TieredShare.LARGE_BYTES) {
+            return requests.tryCharge(Tier.LARGE, bytes);
+        }
+        if (!RequestKind.isReserved(request)) {
+            return requests.tryCharge(Tier.SMALL, bytes);
+        }
+        if (size <= IncomingFrame.SMALL_BYTES && counts[kind.place()] < GUARANTEED_REQUESTS) {
+            requests.charge(bytes);
+            return true;
+        }
+        return requests.tryCharge(Tier.RESERVED, bytes);
+    }
+
+    private void reject(long id, ClientResponse.Busy response) {
+        enqueue(new Answered(id, null, 0, response, 0));
+        if (++queuedRejections == MAX_QUEUED_REJECTIONS) {
+            writeAnswers();
+        }
+    }
+
+    /** @param waited null if the request has not waited for memory */
+    private void execute(long id, ClientRequest request, long requestBytes, WaitingRead waited) {
+        submit(request)
+                .whenComplete((response, failure) -> answered(
+                        id,
+                        request,
+                        requestBytes,
+                        failure == null && response != null ? response : failed(request, failure),
+                        waited));
     }
 
     private CompletableFuture<ClientResponse> submit(ClientRequest request) {
@@ -200,19 +306,73 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     /** Called on any thread. Even on the event loop, the response is not written before all received requests are read. */
-    private void answered(Answered answer) {
-        long bytes = AnswerWindow.bytesOf(answer.response());
-        if (bytes == 0 || answer.request().isChange()) {
-            enqueue(answer);
-        } else if (answer.request() instanceof ClientRequest.Read read && read.isWatched()) {
+    private void answered(
+            long id, ClientRequest request, long requestBytes, ClientResponse response, WaitingRead waited) {
+        long bytes = bytesOf(response);
+        long reserved = waited == null ? 0 : waited.takeReserved();
+        // The new answer may have another size, since the state may have changed.
+        window.release(bytes <= reserved ? reserved - bytes : reserved);
+        if (bytes <= reserved || tryTake(request, bytes)) {
+            enqueue(new Answered(id, request, requestBytes, response, bytes));
+        } else if (request.isChange()) {
+            String reason = "the server has executed the request, but dropped its result: "
+                    + capacity.responses().exhausted().reason();
+            enqueue(new Answered(id, request, requestBytes, new ClientResponse.Unknown(reason), 0));
+        } else if (RequestKind.isReserved(request)) {
+            enqueue(new Answered(id, request, requestBytes, capacity.responses().exhausted(), 0));
+        } else if (request instanceof ClientRequest.Read read && read.isWatched()) {
             // The client may have had earlier answers, so this one can't be had again by the same query.
-            enqueue(
-                    window.tryTake(bytes)
-                            ? answer
-                            : new Answered(answer.id(), read, new ClientResponse.ReadTimedOut()));
-        } else if (window.take(
-                bytes, PendingRequest.waitMillis(answer.request()), new DroppedRead(answer.id(), answer.request()))) {
-            enqueue(answer);
+            enqueue(new Answered(id, request, requestBytes, new ClientResponse.ReadTimedOut(), 0));
+        } else {
+            WaitingRead read = waited == null ? new WaitingRead(id, request, requestBytes) : waited;
+            if (context.executor().inEventLoop()) {
+                await(read, bytes);
+            } else {
+                onLoop(context, () -> await(read, bytes));
+            }
+        }
+    }
+
+    /** The heap of a response; 0 if the charge of its request covers it. */
+    private long bytesOf(ClientResponse response) {
+        int length = 0;
+        if (response instanceof ClientResponse.Applied applied) {
+            length = applied.result().length;
+        } else if (response instanceof ClientResponse.Answer answer) {
+            length = answer.answer().length;
+        } else if (response instanceof ClientResponse.SnapshotPart part) {
+            length = part.data().length;
+        } else if (response instanceof ClientResponse.Status) {
+            length = STATUS_BYTES;
+        }
+        return length <= COVERED_BYTES ? 0 : RESPONSE_BYTES + capacity.arrayBytes(length);
+    }
+
+    private boolean tryTake(ClientRequest request, long bytes) {
+        boolean isLarge = bytes > TieredShare.LARGE_BYTES;
+        if (RequestKind.isReserved(request)) {
+            return window.tryTake(Tier.RESERVED, bytes);
+        } else if (request.isChange()) {
+            return window.tryTake(isLarge ? Tier.RESULT : Tier.RESERVED, bytes);
+        }
+        return isLarge ? window.tryTake(bytes) : window.tryTake(Tier.SMALL, bytes);
+    }
+
+    private void await(WaitingRead read, long answerBytes) {
+        if (!context.channel().isActive()) {
+            read.reject(capacity.responses().exhausted());
+            return;
+        }
+        if (waiting == null) {
+            waiting = new WaitingReads(capacity, window, context.executor());
+        }
+        waiting.add(read, answerBytes);
+        scheduleCheck();
+    }
+
+    private void advanceWaiting() {
+        if (waiting != null) {
+            waiting.advanceSoon();
         }
     }
 
@@ -223,41 +383,44 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /** A read whose answer did not fit into the window. The answer is not kept. */
-    private final class DroppedRead implements AnswerWindow.Dropped {
+    /** A read that waits for memory for its answer. */
+    private final class WaitingRead extends WaitingReads.Read {
         private final long id;
         private final ClientRequest read;
+        private final long requestBytes;
 
-        DroppedRead(long id, ClientRequest read) {
+        WaitingRead(long id, ClientRequest read, long requestBytes) {
+            super(PendingRequest.waitMillis(read));
             this.id = id;
             this.read = read;
+            this.requestBytes = requestBytes;
         }
 
         @Override
-        public void serveAgain(long reserved) {
-            submit(read).whenComplete((response, failure) -> {
-                ClientResponse outcome = failure == null && response != null ? response : failed(read, failure);
-                enqueue(new Answered(id, read, outcome));
-                // The new answer may be smaller, since the state may have changed.
-                window.giveBack(reserved - AnswerWindow.bytesOf(outcome));
-            });
+        void execute() {
+            ClientConnection.this.execute(id, read, requestBytes, this);
         }
 
         @Override
-        public void timeOut() {
-            enqueue(new Answered(id, read, new ClientResponse.ReadTimedOut()));
+        void reject(ClientResponse response) {
+            enqueue(new Answered(id, read, requestBytes, response, 0));
         }
     }
 
     private void writeAnswers() {
         // Before the queue is read, so that a response that is added from now on schedules this task again.
         writeScheduled.set(false);
+        queuedRejections = 0;
         FrameBatch batch = FrameBatch.ofThread();
+        long requestBytes = 0;
         try {
             for (Answered answer = answers.poll(); answer != null; answer = answers.poll()) {
-                leavingBytes += AnswerWindow.bytesOf(answer.response());
-                // When the server stops, a request may have been answered already.
-                if (pending.get(answer.id()) == answer.request()) {
+                requestBytes += answer.requestBytes();
+                leavingBytes += answer.responseBytes();
+                if (answer.request() == null) {
+                    add(batch, answer);
+                } else if (pending.get(answer.id()) == answer.request()) {
+                    // Otherwise the client has disconnected, or the server is stopping and has answered already.
                     if (!answer.hasMore()) {
                         forget(answer);
                     }
@@ -270,7 +433,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
             exceptionCaught(context, failure);
         } finally {
             batch.clear();
-            left(takeLeavingBytes());
+            capacity.requests().release(requestBytes);
+            releaseLeaving();
         }
         closeWhenDone();
     }
@@ -301,41 +465,43 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void write(FrameBatch batch) {
-        Channel channel = context.channel();
-        if (!channel.isActive()) {
-            // Responses to a disconnected client are dropped, so that they do not fill the memory.
-            batch.clear();
-        }
-        if (batch.isEmpty()) {
-            return;
-        }
-        long bytes = takeLeavingBytes();
-        if (bytes == 0) {
-            context.writeAndFlush(batch.take(context.alloc()), channel.voidPromise());
-        } else {
-            context.writeAndFlush(batch.take(context.alloc())).addListener(done -> left(bytes));
-        }
-        // A closed channel is never writable again, so this check would report it as too slow.
-        if (channel.isActive() && channel.bytesBeforeWritable() > limits.maxUnsentBytes()) {
-            refusals.warn(
-                    host,
-                    "TOO_SLOW",
-                    "closed a client connection of " + host + ": it reads its responses too slowly, and more than "
-                            + limits.maxUnsentBytes() + " bytes of them wait");
-            context.close();
+        Optional<String> tooSlow = writer.write(batch, leavingBytes);
+        releaseLeaving();
+        if (writer.hasUnsent()) {
+            tooSlow.ifPresent(this::disconnect);
+            scheduleCheck();
         }
     }
 
-    private long takeLeavingBytes() {
-        long bytes = leavingBytes;
-        leavingBytes = 0;
-        return bytes;
+    private void releaseLeaving() {
+        if (leavingBytes > 0) {
+            window.release(leavingBytes);
+            leavingBytes = 0;
+            advanceWaiting();
+        }
     }
 
-    private void left(long bytes) {
-        if (bytes > 0) {
-            window.giveBack(bytes);
+    private void scheduleCheck() {
+        if (!isCheckScheduled && context.channel().isActive()) {
+            isCheckScheduled = true;
+            context.executor().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Runs periodically while the client holds memory, or waits for it. */
+    private void check() {
+        isCheckScheduled = false;
+        boolean isReceiving = incoming != null && incoming.check();
+        boolean isWaiting = waiting != null && waiting.check();
+        writer.check().ifPresent(this::disconnect);
+        if (isReceiving || isWaiting || writer.hasUnsent()) {
+            scheduleCheck();
+        }
+    }
+
+    private void disconnect(String reason) {
+        refusals.warn(host, "TOO_SLOW", "closed a client connection of " + host + ": " + reason);
+        context.close();
     }
 
     private ClientResponse tooLarge(ClientRequest request, int size) {
@@ -369,7 +535,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void answerAll(boolean alsoChanges, String reason) {
         pending.forEach((id, request) -> {
             if (alsoChanges || !request.isChange()) {
-                answers.offer(new Answered(id, request, lost(request, reason)));
+                answers.offer(new Answered(id, request, 0, lost(request, reason), 0));
             }
         });
     }
@@ -402,7 +568,13 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
         List<ClientRequest> unanswered = List.copyOf(pending.values());
         pending.clear();
         unanswered.forEach(ClientConnection::endWatch);
-        window.clear();
+        if (waiting != null) {
+            waiting.close();
+        }
+        if (!answers.isEmpty()) {
+            // Releases the responses that a failed write has left in the queue.
+            writeAnswers();
+        }
         context.fireChannelInactive();
     }
 

@@ -30,8 +30,6 @@ final class ClientGate implements HandshakeAcceptor.Gate {
     private final ClientCapacity capacity;
     private final ProtocolVersions versions;
     private final RefusalLog refusals;
-    private final ByteBudget budget;
-    private final ByteBudget upkeepBudget;
     private final Map<Channel, ClientConnection> connections = new ConcurrentHashMap<>();
     private volatile LongSupplier lastIndex = () -> 0;
 
@@ -54,8 +52,6 @@ final class ClientGate implements HandshakeAcceptor.Gate {
         this.capacity = capacity;
         this.versions = versions;
         this.refusals = refusals;
-        this.budget = new ByteBudget(limits.maxRequestBytes());
-        this.upkeepBudget = new ByteBudget(limits.maxRequestBytes());
     }
 
     /** Tells clients from now on how far the log of this server reaches. */
@@ -137,8 +133,9 @@ final class ClientGate implements HandshakeAcceptor.Gate {
     }
 
     private Decision accept(String host, HelloReply reply, Channel channel, RaftService service) {
-        ClientConnection connection = new ClientConnection(service, limits, budget, upkeepBudget, refusals, host);
+        ClientConnection connection = new ClientConnection(service, limits, capacity, refusals, host);
         connections.put(channel, connection);
+        Sockets.limitUnsent(channel, 2 * ResponseWriter.CHUNK_BYTES);
         ConnectionPipeline.countOnlyFrames(channel, limits.idleTimeoutMillis());
         channel.closeFuture().addListener(gone -> connections.remove(channel));
         return new Decision(host, reply, connection, limits.maxFrameBytes());

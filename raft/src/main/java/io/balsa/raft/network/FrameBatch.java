@@ -67,9 +67,18 @@ final class FrameBatch {
 
     /** Empties the batch into a buffer. The caller must write or release it. */
     ByteBuf take(ByteBufAllocator allocator) {
-        ByteBuf buffer = allocator.ioBuffer(size).writeBytes(bytes, 0, size);
+        ByteBuf buffer = copy(allocator, 0, size);
         clear();
         return buffer;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** Copies a part of the batch into a buffer. The caller must write or release it. */
+    ByteBuf copy(ByteBufAllocator allocator, int offset, int length) {
+        return allocator.ioBuffer(length).writeBytes(bytes, offset, length);
     }
 
     /** Drops all frames, and the memory of an unusually large batch. */

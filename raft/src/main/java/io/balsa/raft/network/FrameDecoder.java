@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,13 +27,30 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
                     ByteBuffer.wrap(letters.getBytes(StandardCharsets.US_ASCII)).getInt())
             .collect(Collectors.toUnmodifiableSet());
 
+    /** Gathers a frame that arrives in several reads. */
+    interface Partial {
+        /**
+         * Reads the bytes of this frame from a buffer. Does not release the buffer.
+         *
+         * @return whether the frame is complete
+         */
+        boolean add(ByteBufAllocator allocator, ByteBuf read);
+
+        /** The complete frame, for the next handler, which must release it. */
+        Object take(ByteBufAllocator allocator);
+
+        /** Releases the bytes that have arrived. */
+        void release();
+    }
+
+    private IntFunction<Partial> partials = PartialFrame::new;
     private int maxFrameBytes;
     /** The bytes of the next frame's length that have arrived, and their number. */
     private int length;
 
     private int lengthBytes;
     /** A frame of which only a part has arrived; null if there is none. */
-    private PartialFrame partial;
+    private Partial partial;
 
     private boolean splitting;
     /** Bytes that arrived while earlier ones were being split, or while this decoder is suspended. */
@@ -50,6 +68,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** Accepts larger frames, after the handshake. Called on the event loop. */
     void setMaxFrameBytes(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
+    }
+
+    /** Gathers later frames in objects that the function makes from their length. Called on the event loop. */
+    void gatherBy(IntFunction<Partial> newPartials) {
+        partials = newPartials;
     }
 
     @Override
@@ -110,7 +133,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     @SuppressWarnings("ReferenceEquality")
     private void split(ChannelHandlerContext context, ByteBuf read) throws MalformedFrameException {
         try {
-            ByteBuf frame = null;
+            Object frame = null;
             // If the rest of the buffer is exactly one frame, the buffer itself is passed on, and must not be read here
             // again.
             while (!ended && !suspended && frame != read) {
@@ -129,7 +152,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     /** The next frame; null if it has not arrived completely. */
-    private ByteBuf next(ByteBufAllocator allocator, ByteBuf read) throws MalformedFrameException {
+    private Object next(ByteBufAllocator allocator, ByteBuf read) throws MalformedFrameException {
         if (partial == null) {
             if (!readLength(read)) {
                 return null;
@@ -139,12 +162,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
                 lengthBytes = 0;
                 return bytes == length ? read.retain() : read.readRetainedSlice(length);
             }
-            partial = new PartialFrame(length);
+            partial = partials.apply(length);
         }
         if (!partial.add(allocator, read)) {
             return null;
         }
-        ByteBuf frame = partial.take(allocator);
+        Object frame = partial.take(allocator);
         partial = null;
         lengthBytes = 0;
         return frame;

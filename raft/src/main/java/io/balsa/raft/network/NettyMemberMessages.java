@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * so a message of Raft never waits for more than that.
  */
 final class NettyMemberMessages implements MemberMessages {
-    /** At most this many bytes wait for one member. */
-    private static final long MAX_WAITING_BYTES = 64L << 20;
+    /** At most this many bytes wait for one member. A message of the maps, which has up to 1/32 of the heap, must fit. */
+    private static final long MAX_WAITING_BYTES =
+            Math.min(64L << 20, Math.max(8L << 20, Runtime.getRuntime().maxMemory() / 32));
 
     private static final Logger LOG = LoggerFactory.getLogger(NettyMemberMessages.class);
 

@@ -9,7 +9,7 @@ import java.util.List;
  * The content of a frame that arrives in several reads. Large pieces stay in the buffers that they were read into. Small pieces are copied
  * together, since a client that sends single bytes would otherwise occupy a whole buffer for each. Not thread-safe.
  */
-final class PartialFrame {
+final class PartialFrame implements FrameDecoder.Partial {
     /** A piece of at least this size is not copied. */
     private static final int KEPT_BYTES = 16 << 10;
 
@@ -29,12 +29,8 @@ final class PartialFrame {
         this.length = length;
     }
 
-    /**
-     * Reads the bytes of this frame from a buffer. Does not release the buffer.
-     *
-     * @return whether the frame is complete
-     */
-    boolean add(ByteBufAllocator allocator, ByteBuf read) {
+    @Override
+    public boolean add(ByteBufAllocator allocator, ByteBuf read) {
         while (gathered < length && read.isReadable()) {
             int count = Math.min(length - gathered, read.readableBytes());
             if (block != null && block.isWritable()) {
@@ -60,16 +56,16 @@ final class PartialFrame {
         pieces.add(block);
     }
 
-    /** The complete content. The caller must release it. */
-    ByteBuf take(ByteBufAllocator allocator) {
+    @Override
+    public ByteBuf take(ByteBufAllocator allocator) {
         if (pieces.size() == 1) {
             return pieces.get(0);
         }
         return allocator.compositeBuffer(pieces.size()).addComponents(true, pieces);
     }
 
-    /** Releases the bytes that have arrived. */
-    void release() {
+    @Override
+    public void release() {
         pieces.forEach(ByteBuf::release);
     }
 }

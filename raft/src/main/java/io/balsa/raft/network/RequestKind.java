@@ -20,6 +20,13 @@ enum RequestKind {
         return ordinal();
     }
 
+    /** Whether a request may use the memory that is reserved for keep-alives, releases and operators. */
+    static boolean isReserved(ClientRequest request) {
+        return request instanceof ClientRequest.Propose propose
+                ? propose.isUpkeep()
+                : !(request instanceof ClientRequest.Read || request instanceof ClientRequest.ForPart);
+    }
+
     static RequestKind of(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose) {
             return propose.isUpkeep() ? UPKEEP : COMMAND;

@@ -1,13 +1,11 @@
 package io.balsa.raft.network;
 
 /**
- * The limits of a {@link NettyServiceServer}.
+ * The limits of a {@link NettyServiceServer}. The memory of all its clients together is in {@link ClientCapacity}.
  *
  * @param maxFrameBytes the largest request, and the largest response
  * @param maxConnections the number of clients at all ports that share a {@link ClientCapacity}; see {@link ClientPurpose} for the reserves beyond it
  * @param maxRequestsPerConnection the number of unanswered requests of one client, for each {@link RequestKind}. Waiting reads count too
- * @param maxRequestBytes the size of the unanswered requests of all clients together. Requests that keep sessions alive have a second
- *     limit of the same size
  * @param maxUnsentBytes a client is disconnected when more than this many bytes of its responses wait
  * @param handshakeTimeoutMillis a client must send its handshake within this time
  * @param idleTimeoutMillis a client that sends no complete frame for this time is disconnected
@@ -17,20 +15,19 @@ public record ServiceLimits(
         int maxFrameBytes,
         int maxConnections,
         int maxRequestsPerConnection,
-        long maxRequestBytes,
         long maxUnsentBytes,
         long handshakeTimeoutMillis,
         long idleTimeoutMillis,
         long closeTimeoutMillis) {
     /** The default limits. */
     public static final ServiceLimits DEFAULT =
-            new ServiceLimits(4 << 20, 4096, 16 << 10, 64L << 20, 16L << 20, 5_000, 60_000, 1_000);
+            new ServiceLimits(4 << 20, 4096, 16 << 10, 16L << 20, 5_000, 60_000, 1_000);
 
     public ServiceLimits {
         if (maxFrameBytes < Handshake.MAX_FRAME_BYTES) {
             throw new IllegalArgumentException("maxFrameBytes must be at least " + Handshake.MAX_FRAME_BYTES);
         }
-        if (maxConnections < 1 || maxRequestsPerConnection < 1 || maxRequestBytes < 1 || maxUnsentBytes < 1) {
+        if (maxConnections < 1 || maxRequestsPerConnection < 1 || maxUnsentBytes < 1) {
             throw new IllegalArgumentException("the limits of connections, requests and bytes must be positive");
         }
         if (handshakeTimeoutMillis < 1 || idleTimeoutMillis < 1 || closeTimeoutMillis < 0) {
@@ -45,7 +42,6 @@ public record ServiceLimits(
                 maxFrameBytes,
                 max,
                 maxRequestsPerConnection,
-                maxRequestBytes,
                 maxUnsentBytes,
                 handshakeTimeoutMillis,
                 idleTimeoutMillis,

@@ -1,9 +1,12 @@
 package io.balsa.raft.network;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -92,6 +95,20 @@ final class Sockets {
     @SuppressWarnings("deprecation")
     private static boolean usesEpoll(EventLoopGroup loops) {
         return !(loops instanceof NioEventLoopGroup);
+    }
+
+    /**
+     * Lets the kernel keep only so many bytes that it can't send yet, where epoll is used. Otherwise it keeps megabytes for each client that
+     * does not read, and hides the progress of one that reads slowly. The bytes in flight are not limited.
+     */
+    static void limitUnsent(Channel channel, long bytes) {
+        if (channel instanceof SocketChannel && !(channel instanceof NioSocketChannel)) {
+            try {
+                channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
+            } catch (ChannelException unsupported) {
+                LOG.debug("the kernel does not limit the unsent bytes of a connection", unsupported);
+            }
+        }
     }
 
     /** The reason of a failure, as the JDK would say it. */

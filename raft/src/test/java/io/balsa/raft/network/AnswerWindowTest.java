@@ -17,57 +17,6 @@ import org.junit.jupiter.api.Test;
 class AnswerWindowTest {
     private static final int MIB = 1 << 20;
 
-    private long nowNanos;
-    private final AnswerWindow window = new AnswerWindow(() -> nowNanos);
-    private final List<String> events = new ArrayList<>();
-
-    private boolean take(String name, int bytes) {
-        return window.take(bytes, 1_000, new AnswerWindow.Dropped() {
-            @Override
-            public void serveAgain(long reserved) {
-                events.add(name + " again");
-            }
-
-            @Override
-            public void timeOut() {
-                events.add(name + " over");
-            }
-        });
-    }
-
-    @Test
-    void repeatsReadsWithoutSpaceInTheirOrder() {
-        assertThat(take("a", 3 * MIB)).isTrue();
-        assertThat(take("b", 2 * MIB)).isFalse();
-        assertThat(take("c", 2 * MIB)).isFalse();
-        assertThat(take("d", 2 * MIB)).isFalse();
-
-        window.giveBack(3 * MIB);
-        assertThat(events).containsExactly("b again", "c again");
-        window.giveBack(2 * MIB);
-        assertThat(events).containsExactly("b again", "c again", "d again");
-    }
-
-    @Test
-    void acceptsOneAnswerOfAnySize() {
-        assertThat(take("a", 10 * MIB)).isTrue();
-        assertThat(take("b", 10 * MIB)).isFalse();
-        window.giveBack(10 * MIB);
-        assertThat(events).containsExactly("b again");
-    }
-
-    @Test
-    void doesNotRepeatReadsThatTimedOut() {
-        assertThat(take("a", 4 * MIB)).isTrue();
-        assertThat(take("b", MIB)).isFalse();
-        nowNanos = TimeUnit.MILLISECONDS.toNanos(999);
-        assertThat(take("c", MIB)).isFalse();
-        nowNanos = TimeUnit.MILLISECONDS.toNanos(1_000);
-
-        window.giveBack(4 * MIB);
-        assertThat(events).containsExactly("b over", "c again");
-    }
-
     @Test
     void allLargeReadsOfOneClientAreAnswered() throws Exception {
         NodeIdentity self = NodeIdentity.ofThisRun("test", NodeId.of("n1"), NodeIdentity.randomId(), "n1.example:7000");

@@ -39,7 +39,7 @@ class ClientPortBadInputTest extends BadInputContract {
 
     private static ServiceLimits limits(int connections, long idleMillis) {
         return new ServiceLimits(
-                MAX_FRAME_BYTES, connections, 10_000, 1 << 20, 1 << 20, HANDSHAKE_TIMEOUT_MILLIS, idleMillis, 0);
+                MAX_FRAME_BYTES, connections, 10_000, 1 << 20, HANDSHAKE_TIMEOUT_MILLIS, idleMillis, 0);
     }
 
     @Override
@@ -200,7 +200,7 @@ class ClientPortBadInputTest extends BadInputContract {
             return new ClientResponse.Answer(1, large);
         });
         ServiceLimits unlimited =
-                new ServiceLimits(MAX_FRAME_BYTES, 10, 10_000, 1 << 20, 1L << 40, HANDSHAKE_TIMEOUT_MILLIS, 300, 0);
+                new ServiceLimits(MAX_FRAME_BYTES, 10, 10_000, 1L << 40, HANDSHAKE_TIMEOUT_MILLIS, 300, 0);
         try (NettyServiceServer strict = new NettyServiceServer(SELF, ANY_PORT, service, unlimited);
                 RawConnection slowReader = new RawConnection(strict.port())) {
             slowReader.greet(goodHello(""));

@@ -56,7 +56,7 @@ class ClientUsersTest {
                 NodeIdentity.ofThisRun("test", NodeId.of("n1"), NodeIdentity.randomId(), ""),
                 new HostAndPort("127.0.0.1", 0),
                 service,
-                new ServiceLimits(1 << 20, 100, 100, 1 << 20, 1 << 20, handshakeMillis, 60_000, 0));
+                new ServiceLimits(1 << 20, 100, 100, 1 << 20, handshakeMillis, 60_000, 0));
         open.add(server);
         return server.port();
     }

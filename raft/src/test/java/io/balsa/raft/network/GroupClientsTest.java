@@ -36,8 +36,8 @@ class GroupClientsTest {
 
     private final NodeIdentity identity =
             NodeIdentity.ofThisRun("shop", SELF, NodeIdentity.randomId(), "n1.example:7101");
-    private final GroupClients clients = new GroupClients(
-            identity, new ServiceLimits(8 << 20, MAX_CLIENTS, 100, 1 << 20, 1 << 20, 5_000, 60_000, 0));
+    private final GroupClients clients =
+            new GroupClients(identity, new ServiceLimits(8 << 20, MAX_CLIENTS, 100, 1 << 20, 5_000, 60_000, 0));
 
     @AutoClose
     private NettyGroupTransports transports;
@@ -141,8 +141,8 @@ class GroupClientsTest {
     @Test
     @Tag("case-87")
     void idleClientsAreClosedEvenIfSingleBytesArrive() throws IOException {
-        GroupClients impatient = new GroupClients(
-                identity, new ServiceLimits(8 << 20, MAX_CLIENTS, 100, 1 << 20, 1 << 20, 5_000, 200, 0));
+        GroupClients impatient =
+                new GroupClients(identity, new ServiceLimits(8 << 20, MAX_CLIENTS, 100, 1 << 20, 5_000, 200, 0));
         transports.close();
         transports = listen(impatient, 5_000);
         try (RawConnection dripping = new RawConnection(transports.port())) {

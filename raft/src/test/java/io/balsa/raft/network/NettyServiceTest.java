@@ -9,6 +9,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
@@ -299,7 +300,7 @@ class NettyServiceTest {
     @Tag("case-88")
     void tooManyRequestsOfOneConnectionAreBusy() throws Exception {
         FakeService service = FakeService.parkingAll();
-        NettyServiceServer server = serve(service, limits(2, 1 << 20, 1 << 20));
+        NettyServiceServer server = serve(service, limits(2, 1 << 20));
         NettyRaftService client = connect(server);
         CompletableFuture<ClientResponse> first = client.submit(propose(1));
         CompletableFuture<ClientResponse> second = client.submit(propose(2));
@@ -321,11 +322,14 @@ class NettyServiceTest {
     @Tag("case-88")
     void tooManyBytesOfRequestsAreBusy() throws Exception {
         FakeService service = FakeService.parkingAll();
-        NettyServiceServer server = serve(service, limits(100, 1000, 1 << 20));
-        NettyRaftService client = connect(server);
-        CompletableFuture<ClientResponse> waiting = client.submit(new ClientRequest.Propose(new byte[600]));
+        ClientCapacity capacity = new ClientCapacity(MemoryBudget.ofHeap(64 << 20), Tls.NONE);
+        NettyServiceServer server =
+                new NettyServiceServer(SERVER, ANY_PORT, service, Patience.SERVER_LIMITS, capacity, Tls.NONE);
+        open.add(server);
+        CompletableFuture<ClientResponse> waiting =
+                connect(server).submit(new ClientRequest.Propose(new byte[1 << 20]));
         service.parked.take();
-        assertThat(get(connect(server).submit(new ClientRequest.Propose(new byte[600]))))
+        assertThat(get(connect(server).submit(new ClientRequest.Propose(new byte[1 << 20]))))
                 .isInstanceOf(ClientResponse.Busy.class);
         assertThat(waiting).isNotDone();
     }
@@ -388,11 +392,11 @@ class NettyServiceTest {
     }
 
     private static ServiceLimits withCloseTimeout(long millis) {
-        return new ServiceLimits(4 << 20, 100, 100, 1 << 20, 1 << 20, 5_000, 60_000, millis);
+        return new ServiceLimits(4 << 20, 100, 100, 1 << 20, 5_000, 60_000, millis);
     }
 
-    private static ServiceLimits limits(int requests, long requestBytes, long unsentBytes) {
-        return new ServiceLimits(4 << 20, 100, requests, requestBytes, unsentBytes, 5_000, 60_000, 100);
+    private static ServiceLimits limits(int requests, long unsentBytes) {
+        return new ServiceLimits(4 << 20, 100, requests, unsentBytes, 5_000, 60_000, 100);
     }
 
     private static List<String> threads(String name) {

@@ -14,7 +14,7 @@ final class Patience {
 
     /** The same for the server. */
     static final ServiceLimits SERVER_LIMITS =
-            new ServiceLimits(4 << 20, 4096, 16 << 10, 64L << 20, 16L << 20, 30_000, 60_000, 1_000);
+            new ServiceLimits(4 << 20, 4096, 16 << 10, 16L << 20, 30_000, 60_000, 1_000);
 
     private Patience() {}
 

@@ -1,0 +1,171 @@
+package io.balsa.raft.network;
+
+import io.balsa.raft.port.ClientResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The reads of one client that wait for memory for their answers. Each is executed again when its {@link AnswerWindow} is open and the
+ * connection has had its turn at {@link AnswerTurns}. Used on the event loop, except where a comment says otherwise.
+ */
+final class WaitingReads implements AnswerTurns.Waiter {
+    /** With this many dropped answers, further reads wait without being executed: their answers would be dropped too. */
+    private static final int MAX_DROPPED = 16;
+
+    /** A connection that has had no turn after this many checks gets an error for its reads. */
+    private static final int MAX_CHECKS_WITHOUT_TURN = 4;
+
+    /** A read that waits. Exactly one of its two methods is called for each time that it was added. */
+    abstract static class Read {
+        private final long endNanos;
+        private final AtomicLong reserved = new AtomicLong();
+        private long answerBytes;
+
+        Read(long timeoutMillis) {
+            endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        }
+
+        abstract void execute();
+
+        abstract void reject(ClientResponse response);
+
+        /** The bytes of the window that are reserved for its answer. The caller must release them. Called on any thread. */
+        final long takeReserved() {
+            return reserved.getAndSet(0);
+        }
+    }
+
+    private final ClientCapacity capacity;
+    private final AnswerWindow window;
+    private final Executor loop;
+    private final Queue<Read> dropped = new ArrayDeque<>();
+    private final Queue<Read> deferred = new ArrayDeque<>();
+    /** The reads that got a reservation since the last check, and those before it. */
+    private List<Read> reserving = new ArrayList<>();
+
+    private List<Read> reservingLong = List.of();
+    private boolean isInTurn;
+    private boolean isScheduled;
+    private int checksWithoutTurn;
+
+    WaitingReads(ClientCapacity capacity, AnswerWindow window, Executor loop) {
+        this.capacity = capacity;
+        this.window = window;
+        this.loop = loop;
+    }
+
+    /** Whether a new read must be {@linkplain #defer deferred}. */
+    boolean isFull() {
+        return dropped.size() >= MAX_DROPPED || !deferred.isEmpty();
+    }
+
+    void defer(Read read) {
+        deferred.add(read);
+    }
+
+    /** Adds a read whose answer was dropped. */
+    void add(Read read, long answerBytes) {
+        read.answerBytes = answerBytes;
+        dropped.add(read);
+        advanceSoon();
+    }
+
+    /** Continues in a task of its own, since the caller may be in the middle of a write, or of a step of the node. */
+    void advanceSoon() {
+        if (!isScheduled && !dropped.isEmpty()) {
+            isScheduled = true;
+            loop.execute(() -> {
+                isScheduled = false;
+                advance();
+            });
+        }
+    }
+
+    private void advance() {
+        long now = System.nanoTime();
+        while (!dropped.isEmpty() && dropped.peek().endNanos - now <= 0) {
+            dropped.remove().reject(new ClientResponse.ReadTimedOut());
+        }
+        while (dropped.size() < MAX_DROPPED && !deferred.isEmpty()) {
+            Read next = deferred.remove();
+            if (next.endNanos - now <= 0) {
+                next.reject(new ClientResponse.ReadTimedOut());
+            } else {
+                next.execute();
+            }
+        }
+        if (!isInTurn && !dropped.isEmpty() && window.isOpenFor(dropped.peek().answerBytes)) {
+            isInTurn = true;
+            capacity.turns().await(this, dropped.peek().answerBytes, window.isSlow());
+        }
+    }
+
+    @Override
+    public void granted(long bytes) {
+        window.count(bytes);
+        try {
+            loop.execute(() -> executeFirst(bytes));
+        } catch (RejectedExecutionException portIsClosed) {
+            window.release(bytes);
+        }
+    }
+
+    private void executeFirst(long reserved) {
+        isInTurn = false;
+        checksWithoutTurn = 0;
+        Read first = dropped.poll();
+        if (first == null) {
+            window.release(reserved);
+            return;
+        }
+        first.reserved.set(reserved);
+        reserving.add(first);
+        first.execute();
+        advance();
+    }
+
+    /**
+     * Called periodically.
+     *
+     * @return whether it must be called again
+     */
+    boolean check() {
+        // A read that is executed again may be parked, for as long as its client likes.
+        reservingLong.forEach(read -> window.release(read.takeReserved()));
+        reservingLong = reserving;
+        reserving = new ArrayList<>();
+        // The HTTP port releases memory without telling the queue.
+        capacity.turns().grant();
+        if (isInTurn && !dropped.isEmpty() && ++checksWithoutTurn >= MAX_CHECKS_WITHOUT_TURN) {
+            // The connection keeps its place, for the reads that its client retries.
+            checksWithoutTurn = 0;
+            rejectAll();
+        }
+        advance();
+        return !dropped.isEmpty() || !reservingLong.isEmpty();
+    }
+
+    private void rejectAll() {
+        for (Queue<Read> queue : List.of(dropped, deferred)) {
+            for (Read read = queue.poll(); read != null; read = queue.poll()) {
+                read.reject(capacity.responses().exhausted());
+            }
+        }
+    }
+
+    /** The client has disconnected. */
+    void close() {
+        capacity.turns().leave(this);
+        rejectAll();
+        for (List<Read> reads : List.of(reserving, reservingLong)) {
+            reads.forEach(read -> window.release(read.takeReserved()));
+        }
+        capacity.turns().grant();
+    }
+}

@@ -1,0 +1,82 @@
+package io.balsa.raft.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.network.TieredShare.Tier;
+import io.balsa.raft.port.MemoryBudget;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClientCapacityTest {
+    private static final int MIB = 1 << 20;
+
+    private final MemoryBudget memory = MemoryBudget.ofHeap(256 * MIB);
+    private final ClientCapacity capacity = new ClientCapacity(memory, Tls.NONE);
+
+    @Test
+    void tenThousandClientsFitAHeapOf512MiB() {
+        assertThat(new ClientCapacity(MemoryBudget.ofHeap(512 * MIB), Tls.NONE).connectionsByMemory())
+                .isGreaterThanOrEqualTo(10_000);
+    }
+
+    @Test
+    void clientsLeaveDescriptorsForTheStorage() {
+        assertThat(ProcessLimits.connectionsByDescriptors(1_024)).isEqualTo(192);
+        assertThat(ProcessLimits.connectionsByDescriptors(65_536)).isEqualTo(61_120);
+    }
+
+    @Test
+    void largeArraysCostWholeRegions() {
+        assertThat(capacity.arrayBytes(500_000)).isEqualTo(500_016);
+        assertThat(capacity.arrayBytes(MIB / 2)).isEqualTo(MIB);
+        assertThat(capacity.arrayBytes(MIB)).isEqualTo(2 * MIB);
+        assertThat(new ClientCapacity(MemoryBudget.ofHeap(8L << 30), Tls.NONE).arrayBytes(MIB))
+                .isEqualTo(MIB + 16);
+    }
+
+    @Test
+    void anotherPortThatFillsTheShareDoesNotBlockSmallRequests() {
+        memory.share(MemoryBudget.Use.REQUESTS).charge(16 * MIB);
+        assertThat(capacity.requests().tryCharge(Tier.LARGE, 4 * MIB)).isTrue();
+        assertThat(capacity.requests().tryCharge(Tier.LARGE, MIB)).isFalse();
+        assertThat(capacity.requests().tryCharge(Tier.SMALL, 1_000)).isTrue();
+    }
+
+    @Test
+    void aSlowFrameKeepsItsCapacityAndAStalledOneLosesItOnlyToOthers() {
+        IncomingFrame slow = new IncomingFrame(capacity, MIB);
+        IncomingFrame stalled = new IncomingFrame(capacity, MIB);
+        for (boolean isScarce : new boolean[] {false, true}) {
+            capacity.requests().charge(isScarce ? 8 * MIB : 0);
+            for (int i = 0; i < 20; i++) {
+                slow.add(UnpooledByteBufAllocator.DEFAULT, Unpooled.wrappedBuffer(new byte[2_000]));
+                slow.check();
+                stalled.check();
+            }
+            assertThat(slow.isRejected()).isFalse();
+            assertThat(stalled.isRejected()).isEqualTo(isScarce);
+        }
+    }
+
+    @Test
+    void connectionsGetMemoryInTurnAndSlowOnesLast() {
+        List<String> served = new ArrayList<>();
+        AnswerTurns turns = capacity.turns();
+        capacity.responses().charge(12 * MIB);
+        turns.await(bytes -> served.add("slow"), MIB, true);
+        turns.await(bytes -> served.add("first"), 2 * MIB, false);
+        turns.await(bytes -> served.add("second"), MIB, false);
+
+        capacity.responses().release(MIB);
+        turns.grant();
+        assertThat(served).isEmpty();
+        assertThat(turns.tryCharge(MIB, false)).as("a new answer overtakes").isFalse();
+
+        capacity.responses().release(11 * MIB);
+        turns.grant();
+        assertThat(served).containsExactly("first", "second", "slow");
+    }
+}

@@ -23,15 +23,14 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -45,8 +44,6 @@ public final class CapData implements AutoCloseable {
     /** In the keys of that map, between the name of the client's map and its key. */
     private static final char SEPARATOR = '\0';
 
-    /** A list is sent in parts of about this size. */
-    private static final int MAX_PART_BYTES = 1 << 20;
     /** Maps and services may each take this part of the heap. */
     private static final int HEAP_PART = 10;
 
@@ -63,7 +60,7 @@ public final class CapData implements AutoCloseable {
      * @param messages carry them between the nodes
      * @throws IllegalStateException if the library for the compression is missing
      */
-    CapData(MemberMessages messages, MapMembers members, CapOptions options) {
+    CapData(MemberMessages messages, MapMembers members, CapOptions options, MemoryBudget budget) {
         this.options = options;
         boolean isForMaps = options.strategy() == CapStrategy.AP;
         writes = isForMaps ? options.consistency().write() : Copies.ONE;
@@ -71,12 +68,13 @@ public final class CapData implements AutoCloseable {
         GossipLimits usual = GossipLimits.DEFAULT;
         GossipLimits limits = new GossipLimits(
                 usual.requestTimeout(),
-                Math.min(usual.maxBytes(), Runtime.getRuntime().maxMemory() / HEAP_PART),
+                Math.min(usual.maxBytes(), budget.heapBytes() / HEAP_PART),
                 usual.maxValueBytes());
         maps = new EventualMaps(
                 new MemberGossip(messages, TOPIC),
                 members,
-                options.synchronization().compression());
+                options.synchronization().compression(),
+                budget);
         MapNames names = new MapNames("the store of the maps", CapData::nameOf);
         entries = maps.node().open(MAP, names, CapMaps.optionsOf(options), limits);
         RegistryOptions registryOptions = RegistryOptions.DEFAULT;
@@ -95,7 +93,7 @@ public final class CapData implements AutoCloseable {
      */
     public static Optional<CapData> open(CoordinationNode node, CapOptions options) {
         return isNeeded(options.rules())
-                ? Optional.of(new CapData(node.memberMessages(), new ClusterMembers(node), options))
+                ? Optional.of(new CapData(node.memberMessages(), new ClusterMembers(node), options, node.memory()))
                 : Optional.empty();
     }
 
@@ -210,34 +208,19 @@ public final class CapData implements AutoCloseable {
     }
 
     private CapAnswer listEntries(String prefix, String after) {
-        TreeMap<String, List<byte[]>> later = new TreeMap<>();
+        ListPage page = new ListPage(prefix + after);
         entries.forEach((key, values) -> {
-            if (key.startsWith(prefix) && key.compareTo(prefix + after) > 0) {
-                later.put(key.substring(prefix.length()), values);
+            if (key.startsWith(prefix)) {
+                page.offer(key, () -> entry(key.substring(prefix.length()), values));
             }
         });
-        return part(later).build();
+        return page.addTo(done()).build();
     }
 
     private static CapAnswer.Entry entry(String key, List<byte[]> values) {
         CapAnswer.Entry.Builder entry = CapAnswer.Entry.newBuilder().setKey(key);
         values.forEach(value -> entry.addValues(UnsafeByteOperations.unsafeWrap(value)));
         return entry.build();
-    }
-
-    /** The first entries of a list. */
-    private static CapAnswer.Builder part(Map<String, List<byte[]>> list) {
-        CapAnswer.Builder answer = done();
-        int bytes = 0;
-        for (Map.Entry<String, List<byte[]>> next : list.entrySet()) {
-            if (bytes > MAX_PART_BYTES) {
-                return answer.setHasMore(true);
-            }
-            CapAnswer.Entry entry = entry(next.getKey(), next.getValue());
-            bytes += entry.getSerializedSize();
-            answer.addEntries(entry);
-        }
-        return answer;
     }
 
     // ---- services --------------------------------------------------------------------------------------------------
@@ -295,16 +278,16 @@ public final class CapData implements AutoCloseable {
     }
 
     private static CapAnswer listInstances(InstanceList list, String after) {
-        TreeMap<String, List<byte[]>> later = new TreeMap<>();
+        ListPage page = new ListPage(after);
         list.instances().forEach(instance -> {
             String key = instance.name() + SEPARATOR + instance.id();
-            if (key.compareTo(after) > 0) {
-                later.put(
-                        key,
-                        List.of(ByteString.copyFromUtf8(InstanceJson.write(instance))
-                                .toByteArray()));
-            }
+            page.offer(
+                    key,
+                    () -> entry(
+                            key,
+                            List.of(ByteString.copyFromUtf8(InstanceJson.write(instance))
+                                    .toByteArray())));
         });
-        return part(later).setIndex(list.index()).build();
+        return page.addTo(done()).setIndex(list.index()).build();
     }
 }

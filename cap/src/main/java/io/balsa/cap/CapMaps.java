@@ -33,7 +33,8 @@ public final class CapMaps {
         return new EventualMaps(
                 new MemberGossip(node.memberMessages(), "maps"),
                 new ClusterMembers(node),
-                options.synchronization().compression());
+                options.synchronization().compression(),
+                node.memory());
     }
 
     /**

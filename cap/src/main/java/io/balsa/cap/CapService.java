@@ -11,6 +11,7 @@ import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.node.PartsService;
@@ -99,6 +100,11 @@ public final class CapService implements PartsService {
     /** Serves what this manager allows from now on. */
     public void begin(CapManager newManager) {
         shared.manager().set(newManager);
+    }
+
+    /** Counts the cache of the degradation strategy {@code cache_only} in a node's budget, with the maps. Call it once. */
+    public void chargeTo(MemoryBudget budget) {
+        budget.share(MemoryBudget.Use.MAPS).measure(shared.reads()::cacheBytes);
     }
 
     /** Also serves maps and services that need no quorum from now on, to {@link CapClient}s. */

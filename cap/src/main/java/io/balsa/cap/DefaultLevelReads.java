@@ -12,14 +12,19 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Serves the reads of clients that leave the level to the node: at the level of its options, and by the degradation strategy while it is
  * degraded. Thread-safe.
  */
 final class DefaultLevelReads {
-    /** The cache takes no more bytes than this, of questions and answers together. */
-    static final int MAX_CACHE_BYTES = 16 << 20;
+    /** The cache takes no more heap than this. */
+    static final int MAX_CACHE_BYTES =
+            (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+    /** The heap of an entry besides the bytes of its query and its answer. */
+    static final int ENTRY_BYTES = 160;
 
     private record Cached(long index, ByteString answer) {}
 
@@ -27,11 +32,15 @@ final class DefaultLevelReads {
     /** For {@link DegradationStrategy#CACHE_ONLY}. Guarded by itself. The answer that was not asked for longest goes first. */
     private final Map<ByteString, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Guarded by the cache. */
-    private long cacheBytes;
+    private final AtomicLong cacheBytes = new AtomicLong();
 
     DefaultLevelReads(CapOptions options) {
         this.options = options;
+    }
+
+    /** The heap that the cache takes. */
+    long cacheBytes() {
+        return cacheBytes.get();
     }
 
     /**
@@ -90,12 +99,13 @@ final class DefaultLevelReads {
     private void remember(ByteString query, Cached answer) {
         synchronized (cache) {
             Cached before = cache.put(query, answer);
-            cacheBytes += answer.answer.size() + (before == null ? query.size() : -before.answer.size());
+            cacheBytes.addAndGet(
+                    answer.answer.size() + (before == null ? query.size() + ENTRY_BYTES : -before.answer.size()));
             Iterator<Map.Entry<ByteString, Cached>> oldest = cache.entrySet().iterator();
-            while (cacheBytes > MAX_CACHE_BYTES) {
+            while (cacheBytes.get() > MAX_CACHE_BYTES) {
                 Map.Entry<ByteString, Cached> removed = oldest.next();
-                cacheBytes -=
-                        removed.getKey().size() + removed.getValue().answer.size();
+                cacheBytes.addAndGet(
+                        -(removed.getKey().size() + removed.getValue().answer.size() + ENTRY_BYTES));
                 oldest.remove();
             }
         }

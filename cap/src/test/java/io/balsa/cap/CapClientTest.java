@@ -216,7 +216,7 @@ class CapClientTest {
             data.put(
                     id,
                     id.equals("n1")
-                            ? new CapData(new Alone(node.id()), new ClusterMembers(node), quorum)
+                            ? new CapData(new Alone(node.id()), new ClusterMembers(node), quorum, node.memory())
                             : CapData.open(node, quorum).orElseThrow());
             nodes.add(new CapService(WITHOUT_CAP, quorum, SystemClock.INSTANCE));
             nodes.get(nodes.size() - 1).serve(data.get(id));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.ArrayList;
@@ -136,6 +137,15 @@ class DegradedNodeTest {
                 .contains("does not have this");
         assertThat(text(withoutLevel.submit(read(ReadConsistency.LINEARIZABLE, 3))))
                 .isEqualTo("5: 0");
+    }
+
+    @Test
+    void theCacheCountsInTheBudgetWithTheObjectsOfItsEntries() {
+        start(STRATEGY, "cache_only");
+        MemoryBudget budget = MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES);
+        service.chargeTo(budget);
+        withoutLevel.submit(read(ReadConsistency.LINEARIZABLE, 1));
+        assertThat(budget.share(MemoryBudget.Use.MAPS).usedBytes()).isEqualTo(DefaultLevelReads.ENTRY_BYTES + 2);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.balsa.fuzz.MessageFiller;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.MemoryBudget;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,11 @@ public final class CapMessageDecoder implements Decoder {
 
     /** Opened with the first request. It ends with the process. */
     private static final class Node {
-        private static final CapData DATA =
-                new CapData(new Alone(), () -> Set.of(SELF), CapOptions.read(Map.of("cap.strategy", "ap")));
+        private static final CapData DATA = new CapData(
+                new Alone(),
+                () -> Set.of(SELF),
+                CapOptions.read(Map.of("cap.strategy", "ap")),
+                MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES));
     }
 
     /** The connections of a node that reaches no other. */

@@ -12,12 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class DriverInbox {
     private static final int MAX_REQUESTS = 16_384;
-    private static final long MAX_MESSAGE_BYTES = 64 << 20;
+    /** The heap of a waiting message besides its bytes. */
+    private static final int OVERHEAD_BYTES = 96;
 
+    private final MapMemory memory;
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicLong messageBytes = new AtomicLong();
     private volatile boolean isClosed;
+
+    DriverInbox(MapMemory memory) {
+        this.memory = memory;
+    }
 
     /** Takes a request of the application; false if too many wait. */
     boolean request(Runnable request) {
@@ -32,13 +38,16 @@ final class DriverInbox {
     }
 
     /** Takes a message of another node; false if too much waits. */
-    boolean message(Runnable message, int bytes) {
-        if (messageBytes.addAndGet(bytes) > MAX_MESSAGE_BYTES) {
+    boolean message(Runnable message, int length) {
+        long bytes = (long) length + OVERHEAD_BYTES;
+        if (messageBytes.addAndGet(bytes) > memory.maxMessageBytes()) {
             messageBytes.addAndGet(-bytes);
             return false;
         }
+        memory.add(bytes);
         return add(() -> {
             messageBytes.addAndGet(-bytes);
+            memory.add(-bytes);
             message.run();
         });
     }

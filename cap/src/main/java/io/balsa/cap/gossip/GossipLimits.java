@@ -6,7 +6,8 @@ import java.time.Duration;
  * Bounds of a map on one node.
  *
  * @param requestTimeout how long a request waits for other members
- * @param maxBytes how much the keys and values may take, in bytes of heap; writes beyond it are refused, what other members wrote is not
+ * @param maxBytes how much the keys and values may take, in bytes of heap; writes beyond it are rejected, what other members wrote is not.
+ *     The node's memory budget also bounds all maps together
  * @param maxValueBytes the largest value
  */
 public record GossipLimits(Duration requestTimeout, long maxBytes, int maxValueBytes) {

@@ -1,5 +1,6 @@
 package io.balsa.cap.gossip;
 
+import io.balsa.cap.gossip.core.MapCapacity;
 import io.balsa.cap.gossip.core.MapMessage;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MapReplica;
@@ -10,7 +11,6 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.statemachine.session.UnicodeText;
 import java.util.Collection;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One map of bytes, on this node. Reads of this node's copy are answered at once, all else by the driver's thread of its
@@ -31,6 +34,13 @@ import java.util.function.LongConsumer;
  * {@link io.balsa.raft.client.RequestException}.
  */
 public final class GossipMap {
+    private static final Logger LOG = LoggerFactory.getLogger(GossipMap.class);
+
+    /** Writes leave when they have this size together, well before one message could not carry them. */
+    private static final long MAX_UNSENT_BYTES = 1 << 20;
+
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final String name;
     private final MapNames names;
     private final MapOptions options;
@@ -50,15 +60,28 @@ public final class GossipMap {
     private volatile boolean isTakingAll;
     // The driver's thread alone.
     private int unsentWrites;
+    private long unsentBytes;
+    private long nextWarningNanos = startNanos;
 
-    GossipMap(String name, MapNames names, MapOptions options, GossipLimits limits, GossipNode node, long run) {
+    GossipMap(
+            String name,
+            MapNames names,
+            MapOptions options,
+            GossipLimits limits,
+            ToLongFunction<byte[]> decodedBytes,
+            GossipNode node,
+            long run) {
         this.name = name;
         this.names = names;
         this.options = options;
         this.limits = limits;
         this.node = node;
         this.run = run;
-        replica = new MapReplica(new Replica(node.self(), run), options, node.wallMillis());
+        replica = new MapReplica(
+                new Replica(node.self(), run),
+                options,
+                node.wallMillis(),
+                new MapCapacity(decodedBytes, node.memory().maxRemovedBytes(limits.maxBytes()), this::isFullForMerges));
         pending = new PendingRequests(names, replica, node.callbacks());
     }
 
@@ -122,8 +145,13 @@ public final class GossipMap {
             return refused(refusal);
         }
         return execute(key, copies, future -> {
-            apply(key, value);
-            confirm(key, copies, future);
+            Optional<String> full = value.filter(given -> adds(key, given)).flatMap(given -> rejectionOfGrowth(false));
+            if (full.isPresent()) {
+                refuse(future, names.map() + " is full: " + full.get());
+            } else {
+                apply(key, value);
+                confirm(key, copies, future);
+            }
         });
     }
 
@@ -180,13 +208,11 @@ public final class GossipMap {
         if (key.isEmpty() || key.length() > GossipLimits.MAX_KEY_LENGTH) {
             return "a key has 1 to " + GossipLimits.MAX_KEY_LENGTH + " characters, not " + key.length();
         }
-        if (value.isPresent() && value.get().length > limits.maxValueBytes()) {
-            return "the value of '" + key + "' has " + value.get().length + " bytes, and at most "
-                    + limits.maxValueBytes() + " are allowed";
-        }
-        if (value.isPresent() && bytes > limits.maxBytes()) {
-            return names.map() + " is full: it has " + bytes + " bytes, and " + limits.maxBytes()
-                    + " are allowed; remove keys first";
+        // A part of the map must fit into one message.
+        int maxValueBytes = Math.min(limits.maxValueBytes(), node.memory().maxMessageBytes() / 4);
+        if (value.isPresent() && value.get().length > maxValueBytes) {
+            return "the value of '" + key + "' has " + value.get().length + " bytes, and at most " + maxValueBytes
+                    + " are allowed";
         }
         return null;
     }
@@ -249,6 +275,47 @@ public final class GossipMap {
         tickListeners.add(listener);
     }
 
+    private boolean adds(String key, byte[] value) {
+        List<Version> versions = replica.get(key);
+        return versions.isEmpty() || value.length > versions.get(0).value().length;
+    }
+
+    /**
+     * Why a write that adds to this map must be rejected now; empty if there is capacity. Only on the driver's thread, which knows all
+     * earlier writes.
+     *
+     * @param hasReserve whether the map must still work when the replicated state is full
+     */
+    public Optional<String> rejectionOfGrowth(boolean hasReserve) {
+        node.checkThread();
+        charge();
+        return bytes > limits.maxBytes()
+                ? Optional.of("it has " + bytes + " bytes, and " + limits.maxBytes()
+                        + " are allowed; a retry helps only after entries are removed")
+                : node.memory().rejection(bytes, hasReserve);
+    }
+
+    private boolean isFullForMerges() {
+        charge();
+        boolean isFull = node.memory().isFullForMerges();
+        if (isFull && System.nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+            LOG.warn(
+                    "node {} has no memory for what other members added to {}, so its copy is incomplete; remove entries, or restart it with a larger heap (-Xmx)",
+                    node.self(),
+                    names.map());
+        }
+        return isFull;
+    }
+
+    private void charge() {
+        long now = replica.bytes();
+        if (now != bytes) {
+            node.memory().add(now - bytes);
+            bytes = now;
+        }
+    }
+
     /** Sets or removes a key at once. Only on the driver's thread. */
     public void apply(String key, Optional<byte[]> value) {
         node.checkThread();
@@ -259,7 +326,8 @@ public final class GossipMap {
             replica.remove(key, wallMillis);
         }
         // The members take no more than this in one message.
-        if (++unsentWrites >= options.maxItems()) {
+        unsentBytes += key.length() + (value.isPresent() ? value.get().length : 0);
+        if (++unsentWrites >= options.maxItems() || unsentBytes >= MAX_UNSENT_BYTES) {
             sendMessages();
         }
     }
@@ -332,21 +400,32 @@ public final class GossipMap {
                 present.put(key, versions);
             }
         }
-        bytes = replica.bytes();
+        charge();
         listeners.forEach(listener -> listener.accept(keys));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Comparing the values would cost as much as encoding them.
     private void sendMessages() {
         unsentWrites = 0;
-        // The same message often goes to all members.
-        IdentityHashMap<MapMessage, Compression.Packed> packed = new IdentityHashMap<>();
+        unsentBytes = 0;
+        // The same updates often go to all members. Keeping more than the last ones would hold a copy of each value
+        // that a round sends.
+        MapMessage updates = null;
+        Compression.Packed packedUpdates = null;
         for (MapReplica.Outgoing outgoing : replica.takeMessages()) {
-            node.send(this, outgoing.to(), packed.computeIfAbsent(outgoing.message(), message -> node.compression()
-                    .pack(MapCodec.encode(message))));
+            MapMessage message = outgoing.message();
+            Compression.Packed packed =
+                    message == updates ? packedUpdates : node.compression().pack(MapCodec.encode(message));
+            if (message instanceof MapMessage.Updates) {
+                updates = message;
+                packedUpdates = packed;
+            }
+            node.send(this, outgoing.to(), packed);
         }
     }
 
     void end(String reason) {
         pending.end(reason);
+        node.memory().add(-bytes);
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.cap.gossip.core.MapMessage;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.port.MemoryBudget;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +47,8 @@ public final class GossipNode implements AutoCloseable {
     private final GossipTransport transport;
     private final Compression compression;
     private final LongSupplier wallMillis;
-    private final DriverInbox inbox = new DriverInbox();
+    private final MapMemory memory;
+    private final DriverInbox inbox;
     private final Callbacks callbacks;
     private final Thread thread;
     private final Map<String, GossipMap> maps = new ConcurrentHashMap<>();
@@ -63,6 +66,7 @@ public final class GossipNode implements AutoCloseable {
 
     // The driver's thread alone.
     private final Map<NodeId, Long> followed = new HashMap<>();
+    private long chargedIncompleteBytes;
     private long nextTickNanos = System.nanoTime();
 
     /**
@@ -83,11 +87,32 @@ public final class GossipNode implements AutoCloseable {
      * @throws IllegalStateException if the application has no library for the compression
      */
     public GossipNode(GossipTransport transport, MapMembers members, Compression compression) {
-        // Hybrid clocks follow the wall clock; no lease or timeout depends on it.
-        this(transport, members, compression, System::currentTimeMillis);
+        this(
+                transport,
+                members,
+                compression,
+                MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()));
     }
 
-    GossipNode(GossipTransport transport, MapMembers source, Compression compression, LongSupplier wallMillis) {
+    /**
+     * Starts a node whose maps are charged to the budget of a server, and share the limit of its replicated state.
+     *
+     * @param transport closed with this node
+     * @throws IllegalStateException if the application has no library for the compression
+     */
+    public GossipNode(GossipTransport transport, MapMembers members, Compression compression, MemoryBudget budget) {
+        // Hybrid clocks follow the wall clock; no lease or timeout depends on it.
+        this(transport, members, compression, budget, System::currentTimeMillis);
+    }
+
+    GossipNode(
+            GossipTransport transport,
+            MapMembers source,
+            Compression compression,
+            MemoryBudget budget,
+            LongSupplier wallMillis) {
+        memory = new MapMemory(budget);
+        inbox = new DriverInbox(memory);
         this.transport = Objects.requireNonNull(transport, "transport");
         this.compression = Objects.requireNonNull(compression, "compression");
         compression.requireLibrary();
@@ -95,7 +120,7 @@ public final class GossipNode implements AutoCloseable {
         this.source = source;
         this.members = source.present();
         String name = "balsa-maps-" + transport.self();
-        packets = new Packets(transport.maxBytes());
+        packets = new Packets(transport.maxBytes(), memory.maxMessageBytes());
         problems = new PeerProblems(transport.self());
         callbacks = new Callbacks(name);
         thread = DaemonThreads.create(name, this::run);
@@ -151,7 +176,17 @@ public final class GossipNode implements AutoCloseable {
 
     /** The same for a map that users know by other names. */
     public GossipMap open(String name, MapNames names, MapOptions options, GossipLimits limits) {
-        GossipMap map = new GossipMap(name, names, options, limits, this, newRun());
+        return open(name, names, options, limits, value -> 0);
+    }
+
+    /**
+     * The same for a map whose user keeps its values decoded.
+     *
+     * @param decodedBytes the heap that this takes for a value, which counts as part of the map
+     */
+    public GossipMap open(
+            String name, MapNames names, MapOptions options, GossipLimits limits, ToLongFunction<byte[]> decodedBytes) {
+        GossipMap map = new GossipMap(name, names, options, limits, decodedBytes, this, newRun());
         if (stopped != null) {
             throw new IllegalStateException(stopped);
         }
@@ -242,6 +277,10 @@ public final class GossipNode implements AutoCloseable {
         return inbox;
     }
 
+    MapMemory memory() {
+        return memory;
+    }
+
     Callbacks callbacks() {
         return callbacks;
     }
@@ -283,6 +322,7 @@ public final class GossipNode implements AutoCloseable {
                     maps.values().forEach(map -> map.tick(now));
                 }
                 maps.values().forEach(GossipMap::finishRound);
+                chargeIncomplete(packets.incompleteBytes());
                 callbacks.run();
             }
         } catch (RuntimeException | Error failure) {
@@ -290,9 +330,15 @@ public final class GossipNode implements AutoCloseable {
             stop("the maps of node " + self() + " have stopped after an error, which the log has: " + failure);
         } finally {
             maps.values().forEach(map -> map.end(stopped));
+            chargeIncomplete(0);
             inbox.close();
             callbacks.close();
         }
+    }
+
+    private void chargeIncomplete(long bytes) {
+        memory.add(bytes - chargedIncompleteBytes);
+        chargedIncompleteBytes = bytes;
     }
 
     private long tickNanos() {
@@ -322,6 +368,9 @@ public final class GossipNode implements AutoCloseable {
     }
 
     private void take(NodeId from, byte[] bytes) {
+        if (stopped != null) {
+            return;
+        }
         followMembers();
         try {
             Packets.Arrived arrived = packets.take(from, bytes).orElse(null);
@@ -336,6 +385,13 @@ public final class GossipNode implements AutoCloseable {
                         from,
                         "it merges the map '" + map.name() + "' with " + arrived.strategy() + ", but this node with "
                                 + map.strategy() + "; configure the same data_merge_strategy on all nodes");
+            } else if (arrived.isTooLarge()) {
+                problems.report(
+                        from,
+                        "it sent more than the " + memory.maxMessageBytes()
+                                + " bytes that this node's heap (-Xmx) allows for one message");
+                // Older versions send larger updates. The parts of the map are smaller.
+                map.receive(from, new MapMessage.TooFar());
             } else {
                 MapMessage message = MapCodec.decode(arrived.message().unpack());
                 if (message instanceof MapMessage.Digest digest) {

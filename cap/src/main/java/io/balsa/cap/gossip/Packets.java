@@ -6,7 +6,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.proto.MapPacket;
 import io.balsa.raft.core.NodeId;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,21 +18,20 @@ final class Packets {
     private static final List<MergeStrategy> STRATEGIES_BY_CODE =
             List.of(MergeStrategy.LAST_WRITE_WINS, MergeStrategy.VERSION_VECTOR, MergeStrategy.CONFLICT_FREE);
 
-    /** The largest message, in bytes, before and after its compression. */
-    static final int MAX_MESSAGE_BYTES = 256 << 20;
-
     /** The most bytes of a piece beside its data. */
     private static final int HEADER_BYTES = 1 << 10;
 
-    /** A message that came whole. */
-    record Arrived(String map, MergeStrategy strategy, Compression.Packed message) {}
-
-    private record From(NodeId node, String map) {}
+    /**
+     * A message that came whole.
+     *
+     * @param isTooLarge whether this node has no capacity for it; its data is empty then
+     */
+    record Arrived(String map, MergeStrategy strategy, Compression.Packed message, boolean isTooLarge) {}
 
     /** The pieces of a message that came so far. */
     private static final class Incomplete {
         private final MapPacket first;
-        private final ByteArrayOutputStream data = new ByteArrayOutputStream();
+        private ByteString data = ByteString.EMPTY;
         private int pieces;
 
         Incomplete(MapPacket first) {
@@ -42,11 +40,18 @@ final class Packets {
     }
 
     private final int pieceBytes;
-    private final Map<From, Incomplete> incomplete = new HashMap<>();
+    private final int maxMessageBytes;
+    /** A node sends one message after the other, so it has at most one here. */
+    private final Map<NodeId, Incomplete> incomplete = new HashMap<>();
+
     private long sent;
 
-    /** @param maxBytes the largest piece */
-    Packets(int maxBytes) {
+    /**
+     * @param maxBytes the largest piece
+     * @param maxMessageBytes the largest message that is taken, before and after its compression
+     */
+    Packets(int maxBytes, int maxMessageBytes) {
+        this.maxMessageBytes = maxMessageBytes;
         pieceBytes = maxBytes - HEADER_BYTES;
     }
 
@@ -87,31 +92,39 @@ final class Packets {
             throw new MalformedMessageException("bytes that are no Protobuf message: " + e.getMessage());
         }
         check(packet);
+        if (packet.getSizeBytes() > maxMessageBytes) {
+            return packet.getPiece() == 0
+                    ? Optional.of(new Arrived(
+                            packet.getMap(),
+                            STRATEGIES_BY_CODE.get(packet.getMergeStrategy()),
+                            Compression.NONE.pack(new byte[0]),
+                            true))
+                    : Optional.empty();
+        }
         if (packet.getPieces() == 1) {
             return Optional.of(arrived(packet, packet.getData().toByteArray()));
         }
-        From key = new From(from, packet.getMap());
         if (packet.getPiece() == 0) {
-            incomplete.put(key, new Incomplete(packet));
+            incomplete.put(from, new Incomplete(packet));
         }
-        Incomplete message = incomplete.get(key);
+        Incomplete message = incomplete.get(from);
         if (message == null
                 || message.first.getMessage() != packet.getMessage()
                 || message.first.getPieces() != packet.getPieces()
                 || message.pieces != packet.getPiece()) {
-            incomplete.remove(key);
+            incomplete.remove(from);
             return Optional.empty();
         }
-        if (message.data.size() + packet.getData().size() > MAX_MESSAGE_BYTES) {
-            incomplete.remove(key);
-            throw new MalformedMessageException("a message of more than " + MAX_MESSAGE_BYTES + " bytes");
+        if (message.data.size() + packet.getData().size() > maxMessageBytes) {
+            incomplete.remove(from);
+            throw new MalformedMessageException("a message of more than " + maxMessageBytes + " bytes");
         }
-        message.data.writeBytes(packet.getData().toByteArray());
+        message.data = message.data.concat(packet.getData());
         message.pieces++;
         if (message.pieces < packet.getPieces()) {
             return Optional.empty();
         }
-        incomplete.remove(key);
+        incomplete.remove(from);
         return Optional.of(arrived(message.first, message.data.toByteArray()));
     }
 
@@ -119,8 +132,8 @@ final class Packets {
         if (packet.getPieces() < 1 || packet.getPiece() < 0 || packet.getPiece() >= packet.getPieces()) {
             throw new MalformedMessageException("an invalid number of a piece");
         }
-        if (packet.getSizeBytes() < 0 || packet.getSizeBytes() > MAX_MESSAGE_BYTES) {
-            throw new MalformedMessageException("a message of more than " + MAX_MESSAGE_BYTES + " bytes");
+        if (packet.getSizeBytes() < 0) {
+            throw new MalformedMessageException("a message of a negative size");
         }
         if (packet.getMergeStrategy() < 0 || packet.getMergeStrategy() >= STRATEGIES_BY_CODE.size()) {
             throw new MalformedMessageException("a merge strategy that this version does not know");
@@ -131,11 +144,21 @@ final class Packets {
         return new Arrived(
                 packet.getMap(),
                 STRATEGIES_BY_CODE.get(packet.getMergeStrategy()),
-                new Compression.Packed(packet.getCompression(), (int) packet.getSizeBytes(), data));
+                new Compression.Packed(packet.getCompression(), (int) packet.getSizeBytes(), data),
+                false);
     }
 
     /** Forgets the pieces of a node that was disconnected. */
     void forget(NodeId node) {
-        incomplete.keySet().removeIf(key -> key.node().equals(node));
+        incomplete.remove(node);
+    }
+
+    /** The bytes of the messages that have not come whole yet. */
+    long incompleteBytes() {
+        long bytes = 0;
+        for (Incomplete message : incomplete.values()) {
+            bytes += message.data.size();
+        }
+        return bytes;
     }
 }

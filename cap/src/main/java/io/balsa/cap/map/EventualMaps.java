@@ -5,6 +5,7 @@ import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.gossip.GossipTransport;
 import io.balsa.cap.gossip.MapMembers;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.MemoryBudget;
 import java.util.Collection;
 
 /**
@@ -35,6 +36,15 @@ public final class EventualMaps implements AutoCloseable {
      */
     public EventualMaps(GossipTransport transport, MapMembers members, Compression compression) {
         node = new GossipNode(transport, members, compression);
+    }
+
+    /**
+     * The same for maps that are charged to the memory budget of a server, and share the limit of its replicated state.
+     *
+     * @throws IllegalStateException if the application has no library for the compression
+     */
+    public EventualMaps(GossipTransport transport, MapMembers members, Compression compression, MemoryBudget budget) {
+        node = new GossipNode(transport, members, compression, budget);
     }
 
     /**

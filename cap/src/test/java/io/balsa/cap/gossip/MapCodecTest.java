@@ -100,7 +100,7 @@ class MapCodecTest {
         for (int i = 0; i < text.length; i += 20) {
             text[i] = (byte) random.nextInt(256);
         }
-        Packets packets = new Packets(8 << 10);
+        Packets packets = new Packets(8 << 10, 1 << 20);
         Compression compression = new Compression(algorithm, algorithm.usualLevel());
         List<byte[]> pieces = packets.cut("m", MergeStrategy.CONFLICT_FREE, compression.pack(text));
         int sent = pieces.stream().mapToInt(piece -> piece.length).sum();
@@ -123,6 +123,17 @@ class MapCodecTest {
             arrived = packets.take(A, piece);
         }
         assertThat(arrived.orElseThrow().message().unpack()).isEqualTo(text);
+    }
+
+    @Test
+    void aMessageThatIsTooLargeIsNotAssembled() throws MalformedMessageException {
+        Packets packets = new Packets(8 << 10, 50_000);
+        List<byte[]> pieces = packets.cut("m", MergeStrategy.CONFLICT_FREE, Compression.NONE.pack(new byte[50_001]));
+        assertThat(packets.take(A, pieces.get(0)).orElseThrow().isTooLarge()).isTrue();
+        for (byte[] piece : pieces.subList(1, pieces.size())) {
+            assertThat(packets.take(A, piece)).isEmpty();
+            assertThat(packets.incompleteBytes()).isZero();
+        }
     }
 
     @Test

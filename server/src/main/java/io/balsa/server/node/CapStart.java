@@ -44,6 +44,7 @@ public final class CapStart implements AutoCloseable {
         } catch (IllegalArgumentException wrong) {
             throw new CommandFailure(ExitCode.CONFIGURATION, wrong.getMessage(), wrong);
         }
+        service.orElseThrow().chargeTo(node.memory());
         data.ifPresent(service.orElseThrow()::serve);
         service.orElseThrow().begin(manager.get());
     }

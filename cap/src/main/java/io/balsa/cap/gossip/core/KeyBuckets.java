@@ -11,9 +11,6 @@ final class KeyBuckets {
     /** A power of two. */
     static final int COUNT = MapMessage.BUCKETS;
 
-    /** Of the objects around a key with one version. */
-    private static final long OVERHEAD_BYTES = 200;
-
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
@@ -21,7 +18,6 @@ final class KeyBuckets {
     private final long[] hashes = new long[COUNT];
     private long hash;
     private int size;
-    private long bytes;
 
     KeyBuckets() {
         for (int i = 0; i < COUNT; i++) {
@@ -32,11 +28,6 @@ final class KeyBuckets {
     /** How many keys there are, those that were removed lately among them. */
     int size() {
         return size;
-    }
-
-    /** About how much memory the keys and values take. */
-    long bytes() {
-        return bytes;
     }
 
     long hash() {
@@ -67,7 +58,6 @@ final class KeyBuckets {
         Map<String, Versions> keys = buckets.get(bucket);
         Versions before = versions == null ? keys.remove(key) : keys.put(key, versions);
         size += (versions == null ? 0 : 1) - (before == null ? 0 : 1);
-        bytes += bytesOf(key, versions) - bytesOf(key, before);
         long change = hashOf(key, before) ^ hashOf(key, versions);
         hashes[bucket] ^= change;
         hash ^= change;
@@ -79,10 +69,6 @@ final class KeyBuckets {
 
     void forEach(BiConsumer<String, Versions> action) {
         buckets.forEach(keys -> keys.forEach(action));
-    }
-
-    private static long bytesOf(String key, Versions versions) {
-        return versions == null ? 0 : 2L * key.length() + versions.bytes() + OVERHEAD_BYTES;
     }
 
     static int bucketOf(String key) {

@@ -130,14 +130,22 @@ final class MapComparisons {
         return true;
     }
 
-    /** Asks for the part after one that was taken over. */
-    void askAfter(int bucket) {
+    /**
+     * Asks for the part after one that was taken over.
+     *
+     * @param isComplete false if this copy had no capacity for all of that part
+     */
+    void askAfter(int bucket, boolean isComplete) {
         MapComparison present = comparison.orElseThrow();
+        if (!isComplete) {
+            // The comparison goes on, since later parts may have removals.
+            present.seenAtFirst = VersionVector.EMPTY;
+        }
         present.next = bucket + 1;
         ask(present);
     }
 
-    /** Ends the present comparison, and returns what the other node had seen when it began. */
+    /** Ends the present comparison, and returns what the other node had seen when it began; nothing if an item was left out. */
     VersionVector end() {
         MapComparison present = comparison.orElseThrow();
         comparison = Optional.empty();

@@ -47,9 +47,9 @@ public final class MapReplica {
     /** The nodes that messages can leave to. A node may be connected before it is a member. */
     private final Set<NodeId> connections = new HashSet<>();
 
-    private final MapKeys keys = new MapKeys();
+    private final MapKeys keys;
     private final MapQuestions questions = new MapQuestions();
-    private final EndedRuns endedRuns = new EndedRuns(keys.writes());
+    private final EndedRuns endedRuns;
     private final List<Outgoing> outgoing = new ArrayList<>();
     private Replica self;
     private VersionVector seen = VersionVector.EMPTY;
@@ -79,6 +79,13 @@ public final class MapReplica {
      * @param wallMillis the clock of which writes get the time
      */
     public MapReplica(Replica self, MapOptions options, LongSupplier wallMillis) {
+        this(self, options, wallMillis, MapCapacity.UNLIMITED);
+    }
+
+    /** The same with bounds on its heap. */
+    public MapReplica(Replica self, MapOptions options, LongSupplier wallMillis, MapCapacity capacity) {
+        this.keys = new MapKeys(capacity);
+        this.endedRuns = new EndedRuns(keys.writes());
         this.self = Objects.requireNonNull(self, "self");
         this.options = Objects.requireNonNull(options, "options");
         this.clock = new MembersClock(wallMillis);
@@ -214,7 +221,7 @@ public final class MapReplica {
 
     /** About how much memory the keys and values take, in bytes. */
     public long bytes() {
-        return keys.parts().bytes();
+        return keys.bytes();
     }
 
     MergeStrategy strategy() {
@@ -340,6 +347,10 @@ public final class MapReplica {
         });
         List<Outgoing> taken = List.copyOf(outgoing);
         outgoing.clear();
+        // Only now, so that the messages have the removals that their writers wait for.
+        if (keys.hasTooManyRemoved()) {
+            forgetRemoved();
+        }
         return taken;
     }
 
@@ -373,8 +384,9 @@ public final class MapReplica {
                 answer(from, peer, digest);
             }
         } else if (message instanceof Updates updates) {
-            updates.items().forEach(this::merge);
-            updates.upTo().forEach((replica, number) -> advance(replica, updates.after(), number));
+            if (mergeAll(updates.items())) {
+                updates.upTo().forEach((replica, number) -> advance(replica, updates.after(), number));
+            }
             peer.awaitsConfirmation = true;
         } else if (message instanceof TooFar) {
             comparisons.begin(from, nowMillis);
@@ -384,7 +396,8 @@ public final class MapReplica {
             compare(from, bucket);
         } else if (message instanceof AskKey ask) {
             send(from, new KeyState(ask.request(), seen, ask.key().flatMap(keys::item)));
-        } else if (message instanceof KeyState state) {
+        } else if (message instanceof KeyState state
+                && state.item().map(keys::hasCapacityFor).orElse(true)) {
             learn(from, state);
         }
     }
@@ -480,6 +493,19 @@ public final class MapReplica {
     }
 
     // ---- taking over what others have ------------------------------------------------------------------------------
+
+    /** Returns false if an item was left out for lack of capacity. Their writes must not count as seen then, so that they come again. */
+    private boolean mergeAll(List<Item> items) {
+        boolean isComplete = true;
+        for (Item item : items) {
+            if (keys.hasCapacityFor(item)) {
+                merge(item);
+            } else {
+                isComplete = false;
+            }
+        }
+        return isComplete;
+    }
 
     private void merge(Item item) {
         // First: otherwise a later run could replace what this one has written.
@@ -615,8 +641,7 @@ public final class MapReplica {
         }
         if (theirs.bucket() < KeyBuckets.COUNT) {
             removeMissing(theirs);
-            theirs.items().forEach(this::merge);
-            comparisons.askAfter(theirs.bucket());
+            comparisons.askAfter(theirs.bucket(), mergeAll(theirs.items()));
             return;
         }
         VersionVector seenThere = comparisons.end();
@@ -659,15 +684,11 @@ public final class MapReplica {
     // ---- removed keys ----------------------------------------------------------------------------------------------
 
     private void forgetRemoved() {
-        List<String> gone = new ArrayList<>();
-        keys.forEachRemoved((key, sinceMillis) -> {
-            VersionVector history = keys.get(key).history();
-            boolean isOld = nowMillis - sinceMillis >= options.removalMillis()
-                    || keys.removals() - gone.size() > options.maxRemovals();
-            if (seen.containsAll(history) && (isOld || haveSeen(history))) {
-                gone.add(key);
-            }
-        });
+        List<String> gone = keys.forgettable(
+                options.maxRemovals(),
+                nowMillis - options.removalMillis(),
+                seen::containsAll,
+                history -> !haveSeen(history));
         gone.forEach(key -> {
             forgotten = forgotten.merge(keys.get(key).history());
             store(key, null);

@@ -46,7 +46,8 @@ public final class MapRegistry {
         this.options = options;
         this.limits = limits;
         MapNames names = new MapNames("the service registry", ServiceTable::nameOf);
-        map = maps.node().open(MAP, names, spreading.withStrategy(MergeStrategy.CONFLICT_FREE), limits);
+        map = maps.node()
+                .open(MAP, names, spreading.withStrategy(MergeStrategy.CONFLICT_FREE), limits, Registered::heapBytes);
         table = new ServiceTable(new Owner(maps.node().self(), map.run()), options, new MapStore());
         map.onTick(this::tick);
         map.listen(keys -> {
@@ -98,14 +99,6 @@ public final class MapRegistry {
                     + " are allowed; shorten its metadata");
         }
         return Optional.empty();
-    }
-
-    /** Why no instance can be registered on this node now; empty if there is room. */
-    Optional<String> refusalOfAll() {
-        return map.bytes() > limits.maxBytes()
-                ? Optional.of("the registry is full: it has " + map.bytes() + " bytes, and " + limits.maxBytes()
-                        + " are allowed; deregister instances first")
-                : Optional.empty();
     }
 
     RegistryOptions options() {

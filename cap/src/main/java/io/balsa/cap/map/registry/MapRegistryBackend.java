@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** A {@link MapRegistry} for one client. */
@@ -51,17 +52,26 @@ final class MapRegistryBackend extends DescribedRegistry {
         if (invalid.isPresent()) {
             return CompletableFuture.failedFuture(new InvalidRequestException(invalid.get()));
         }
-        Optional<String> full = registry.refusalOfAll();
-        if (full.isPresent()) {
-            return CompletableFuture.failedFuture(new NotAppliedException(
-                    "the instance '" + id + "' of service '" + service + "' was not registered: " + full.get()));
-        }
+        AtomicReference<Optional<String>> full = new AtomicReference<>();
         return request(service, id, () -> {
+                    full.set(
+                            registry.table().has(instance)
+                                    ? Optional.empty()
+                                    : registry.map().rejectionOfGrowth(true));
+                    if (full.get().isPresent()) {
+                        return false;
+                    }
                     registry.table().register(instance, client);
                     keep(instance);
                     return true;
                 })
-                .thenApply(done -> null);
+                .thenAccept(isRegistered -> {
+                    if (!isRegistered) {
+                        throw new NotAppliedException("the instance '" + id + "' of service '" + service
+                                + "' was not registered: the registry is full: "
+                                + full.get().orElseThrow());
+                    }
+                });
     }
 
     @Override

@@ -21,6 +21,27 @@ import java.io.UncheckedIOException;
 record Registered(Owner owner, long client, boolean hasEnded, ServiceInstance instance) {
     private static final JsonFactory JSON = new JsonFactory();
 
+    // Measured, with compressed pointers.
+    private static final long TABLE_BYTES = 400;
+    private static final long BYTES_PER_STRING = 68;
+    /** The names of the fields, which are not kept. */
+    private static final int FIELD_STRINGS = 12;
+
+    /**
+     * The heap that a {@link ServiceTable} takes for what {@link #write} wrote, without parsing it. Many short metadata take far more
+     * than their JSON, so the strings are counted. The owner has the instance twice: as it is listed, and in its lease.
+     */
+    static long heapBytes(byte[] json) {
+        long quotes = 0;
+        boolean isAscii = true;
+        for (byte next : json) {
+            quotes += next == '"' ? 1 : 0;
+            isAscii &= next >= 0;
+        }
+        long strings = Math.max(0, quotes / 2 - FIELD_STRINGS);
+        return TABLE_BYTES + 2 * (strings * BYTES_PER_STRING + (isAscii ? 1L : 2L) * json.length);
+    }
+
     byte[] write() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = JSON.createGenerator(bytes)) {

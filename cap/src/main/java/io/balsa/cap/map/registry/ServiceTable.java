@@ -90,6 +90,12 @@ final class ServiceTable {
         put(new Registered(self, client, false, instance));
     }
 
+    /** Whether registering an instance takes no more memory: it is registered already, perhaps with another status. */
+    boolean has(ServiceInstance instance) {
+        Registered known = find(instance.name(), instance.id());
+        return known != null && known.instance().withStatus(instance.status()).equals(instance);
+    }
+
     /** False if the instance is not there, and must be registered again. */
     boolean renew(ServiceInstance instance, long client) {
         Registered known = find(instance.name(), instance.id());

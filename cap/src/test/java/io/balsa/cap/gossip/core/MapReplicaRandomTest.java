@@ -21,6 +21,13 @@ class MapReplicaRandomTest {
         }
     }
 
+    @Test
+    void copiesThatWereFullCatchUp() {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            assertThat(SimulatedMaps.violation(seed, true)).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(MergeStrategy.class)
     void mergingIsCommutativeAssociativeAndIdempotent(MergeStrategy strategy) {

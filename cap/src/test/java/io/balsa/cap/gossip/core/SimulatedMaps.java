@@ -27,6 +27,8 @@ public final class SimulatedMaps {
     private static final int MOST_ROUNDS = 30_000;
 
     private final SplittableRandom random;
+    private final SplittableRandom fullness;
+    private boolean mayBeFull;
     /** Chooses the changes of members. */
     private final SplittableRandom changes;
 
@@ -68,7 +70,9 @@ public final class SimulatedMaps {
     private record Read(
             NodeId node, long question, String key, int copies, int lastWrite, List<WriteHistory.Write> expected) {}
 
-    private SimulatedMaps(long seed) {
+    private SimulatedMaps(long seed, boolean mayBeFull) {
+        this.mayBeFull = mayBeFull;
+        fullness = new SplittableRandom(seed + 1);
         random = new SplittableRandom(seed);
         changes = new SplittableRandom(~seed);
         doMembersChange = changes.nextInt(3) == 0;
@@ -95,8 +99,14 @@ public final class SimulatedMaps {
 
     /** Lets a map live through what a seed chooses. Says what is wrong afterwards, or nothing. */
     public static Optional<String> violation(long seed) {
-        SimulatedMaps maps = new SimulatedMaps(seed);
+        return violation(seed, false);
+    }
+
+    /** @param mayBeFull whether nodes now and then have no capacity for the writes of others, until the faults end */
+    static Optional<String> violation(long seed, boolean mayBeFull) {
+        SimulatedMaps maps = new SimulatedMaps(seed, mayBeFull);
         maps.runAtRandom();
+        maps.mayBeFull = false;
         return maps.heal().stream().findFirst().map(finding -> "seed " + seed + ", " + maps.options + ": " + finding);
     }
 
@@ -137,7 +147,11 @@ public final class SimulatedMaps {
         history.started(node, replicas.values());
         // The others may count on what a node has told them before.
         reads.clear();
-        MapReplica replica = new MapReplica(new Replica(node, run), options, () -> millis + clocks.get(node));
+        MapReplica replica = new MapReplica(
+                new Replica(node, run),
+                options,
+                () -> millis + clocks.get(node),
+                new MapCapacity(value -> 0, Long.MAX_VALUE, () -> mayBeFull && fullness.nextInt(3) == 0));
         replica.setMembers(nodes);
         replicas.put(node, replica);
     }

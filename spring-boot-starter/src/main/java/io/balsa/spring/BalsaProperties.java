@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -89,16 +90,26 @@ public record BalsaProperties(
     public record Leadership(@DefaultValue("10s") Duration ttl) {}
 
     /**
-     * How nodes talk to each other.
+     * How nodes talk to each other, and how many clients they accept.
      *
      * @param heartbeatInterval How often a leader that has nothing else to send tells the others that it lives.
      * @param electionTimeout A node that hears of no leader for a random time from this to its double stands for election.
      * @param rpcTimeout How long a connection between nodes may take to be made and to be greeted.
+     * @param maxConnections How many clients may connect to an embedded node; as many as its heap allows unless set.
      */
     public record Network(
             @DefaultValue("100ms") Duration heartbeatInterval,
             @DefaultValue("500ms") Duration electionTimeout,
-            @DefaultValue("2s") Duration rpcTimeout) {}
+            @DefaultValue("2s") Duration rpcTimeout,
+            Integer maxConnections) {
+        @ConstructorBinding
+        public Network {}
+
+        /** With the default limit of connections. */
+        public Network(Duration heartbeatInterval, Duration electionTimeout, Duration rpcTimeout) {
+            this(heartbeatInterval, electionTimeout, rpcTimeout, null);
+        }
+    }
 
     /**
      * How nodes elect their leader.

@@ -17,6 +17,7 @@ final class EmbeddedNode {
             "heartbeatInterval", "balsa.network.heartbeat-interval",
             "electionTimeout", "balsa.network.election-timeout",
             "rpcTimeout", "balsa.network.rpc-timeout",
+            "the limit of client connections", "balsa.network.max-connections",
             "handoverTimeout", "balsa.raft.handover-timeout",
             "electionPriority", "balsa.raft.election-priority",
             "maxClockDriftPercent", "balsa.raft.max-clock-drift-percent",
@@ -108,6 +109,9 @@ final class EmbeddedNode {
             node.inMemory();
         } else {
             node.dataDirectory(properties.dataDirectory());
+        }
+        if (network.maxConnections() != null) {
+            node.maxConnections(network.maxConnections());
         }
         if (properties.state().maxBytes() != null) {
             node.maxStateBytes(properties.state().maxBytes().toBytes());

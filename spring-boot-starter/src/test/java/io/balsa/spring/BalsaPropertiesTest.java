@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.statemachine.node.CoordinationNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -127,6 +128,18 @@ class BalsaPropertiesTest {
                 .asString()
                 .contains("clusterId=balsa")
                 .doesNotContain("sesame");
+    }
+
+    @Test
+    void theLimitOfConnectionsReachesTheNode() {
+        TestApplications.single()
+                .withPropertyValues("balsa.network.max-connections=7")
+                .run(context -> assertThat(context.getBean(CoordinationNode.class)
+                                .status()
+                                .connections()
+                                .orElseThrow()
+                                .max())
+                        .isEqualTo(7));
     }
 
     @Test

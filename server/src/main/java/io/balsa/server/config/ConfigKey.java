@@ -22,6 +22,7 @@ enum ConfigKey {
     NETWORK_HEARTBEAT_INTERVAL("network.heartbeat_interval", ConfigType.DURATION, "100ms"),
     NETWORK_ELECTION_TIMEOUT("network.election_timeout", ConfigType.DURATION, "500ms"),
     NETWORK_RPC_TIMEOUT("network.rpc_timeout", ConfigType.DURATION, "2s"),
+    NETWORK_MAX_CONNECTIONS("network.max_connections", ConfigType.CONNECTIONS, "as many as the heap allows"),
     RAFT_ELECTION_PRIORITY("raft.election_priority", ConfigType.PRIORITY, "100"),
     RAFT_MAX_CLOCK_DRIFT_PERCENT("raft.max_clock_drift_percent", ConfigType.PERCENT, "10"),
     RAFT_HANDOVER_TIMEOUT("raft.handover_timeout", ConfigType.DURATION, "2s"),

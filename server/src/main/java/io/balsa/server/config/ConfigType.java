@@ -13,6 +13,7 @@ enum ConfigType {
     LOG_STORAGE("`segment`, `segment-cached`, `segment-padded` or `chronicle`"),
     PRIORITY("whole number, 1 to 100"),
     CHECKS("whole number, 1 to 1000"),
+    CONNECTIONS("whole number, 1 to 1000000"),
     PERCENT("whole number, 0 to 50"),
     COUNT("whole number, up to 1000000000"),
     SIZE("bytes like `64MiB`, with `B`, `KiB`, `MiB` or `GiB`, up to `1024GiB`"),

@@ -37,6 +37,7 @@ import java.util.function.UnaryOperator;
  * @param encryption the keys of the data directory
  * @param audit empty if the node has no audit log
  * @param otherClusters with which there are transactions: the addresses for clients, by name
+ * @param maxConnections how many clients may connect; empty for as many as fit into the memory budget
  * @param maxStateBytes how much heap the replicated state may take; empty for the usual share
  */
 public record ServerConfig(
@@ -50,6 +51,7 @@ public record ServerConfig(
         Duration heartbeatInterval,
         Duration electionTimeout,
         Duration rpcTimeout,
+        Optional<Integer> maxConnections,
         Optional<TlsOptions> tls,
         boolean join,
         boolean restoreLostNodes,
@@ -64,6 +66,7 @@ public record ServerConfig(
         Optional<CapOptions> cap,
         MonitoringConfig monitoring) {
     private static final int MOST_CHECKS = 1_000;
+    private static final int MAX_CONNECTIONS = 1_000_000;
     private static final int MAX_COUNT = 1_000_000_000;
     private static final long MIN_LOG_BYTES = 1;
     private static final long MIN_TRANSFER_RATE = 1 << 10;
@@ -130,6 +133,7 @@ public record ServerConfig(
                 withDefault(tree, ConfigKey.NETWORK_HEARTBEAT_INTERVAL, ConfigValue::duration),
                 withDefault(tree, ConfigKey.NETWORK_ELECTION_TIMEOUT, ConfigValue::duration),
                 withDefault(tree, ConfigKey.NETWORK_RPC_TIMEOUT, ConfigValue::duration),
+                tree.value(ConfigKey.NETWORK_MAX_CONNECTIONS.path()).map(value -> value.number(1, MAX_CONNECTIONS)),
                 readTls(tree),
                 withDefault(tree, ConfigKey.CLUSTER_JOIN, ConfigValue::flag),
                 withDefault(tree, ConfigKey.CLUSTER_RESTORE_LOST_NODES, ConfigValue::flag),

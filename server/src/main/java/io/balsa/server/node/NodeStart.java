@@ -67,6 +67,7 @@ public final class NodeStart {
                         config.snapshots().logEntries(),
                         config.snapshots().keptEntries()))
                 .maxSnapshotBytesPerSecond(config.snapshots().maxTransferRate());
+        config.maxConnections().ifPresent(builder::maxConnections);
         config.tls().ifPresent(builder::tls);
         tracing.ifPresent(builder::tracing);
         if (config.join()) {

@@ -44,7 +44,7 @@ class StatusTableTest {
                                         new MemberProgress(id, true, INDEX, true, "REPLICATE", silentMillis, 1, false))
                                 .toList(),
                         Optional.empty())
-                .withVersion(Optional.of("0.1.0-SNAPSHOT"))
+                .withVersion(Optional.of("0.1.0-SNAPSHOT+2026-12-26.8b0d93f3"))
                 .withClientAddresses(addresses);
         return new ClusterStatus(List.of(
                 new ClusterStatus.Answer(
@@ -58,14 +58,14 @@ class StatusTableTest {
     }
 
     @Test
-    void eachNodeHasALineOf80ColumnsAtMost() {
+    void eachNodeHasALineOf100ColumnsAtMost() {
         assertThat(StatusCommand.lines(view(60_000, Map.of(LEADER, address(1), DEAD, address(2)))))
                 .startsWith(
                         "ADDRESS                   NODE     ROLE       TERM  APPLIED  VERSION",
-                        "balsa-1.example.com:7201  balsa-1  leader     1234  1234567  0.1.0-SNAPSHOT",
+                        "balsa-1.example.com:7201  balsa-1  leader     1234  1234567  0.1.0-SNAPSHOT+2026-12-26.8b0d93f3",
                         "balsa-2.example.com:7201  balsa-2  no answer  -     -        -",
                         "unknown address           balsa-3  not asked  -     -        -")
-                .allMatch(line -> line.length() <= 80);
+                .allMatch(line -> line.length() <= 100);
     }
 
     @Test

@@ -67,7 +67,7 @@ class ServerConfigTest {
                   client_address: public.example
                 nodes:
                 - {id: n1, address: "::1", port: 7101, role: coordinator, metadata: {rack: 12, zone: a}}
-                network: {heartbeat_interval: 20ms, election_timeout: 40ms, rpc_timeout: 10m}
+                network: {heartbeat_interval: 20ms, election_timeout: 40ms, rpc_timeout: 10m, max_connections: 10000}
                 tls: {certificate: n1.pem, key: n1-key.pem, authority: authority.pem, clients_need_certificate: false}
                 raft: {election_priority: 7, max_clock_drift_percent: 0, handover_timeout: 3s}
                 log: {storage: chronicle}
@@ -91,6 +91,7 @@ class ServerConfigTest {
                         Duration.ofMillis(20),
                         Duration.ofMillis(40),
                         Duration.ofMinutes(10),
+                        Optional.of(10_000),
                         Optional.of(TlsOptions.of(Path.of("n1.pem"), Path.of("n1-key.pem"), Path.of("authority.pem"))
                                 .withAnonymousClients()),
                         true,

@@ -9,16 +9,17 @@ import java.util.List;
 final class MemoryReport {
     private MemoryReport() {}
 
-    /** The parts are always the same, in the same order, and add up to the size of the state. */
+    /** The parts are always the same, in the same order. */
     static MemoryUse of(MemoryBudget budget, HeapUse state) {
-        long keys = state.all() - state.sessions() - state.locks() - state.counters() - state.services();
         return MemoryUse.of(
                 budget,
                 List.of(
-                        new MemoryUse.Part("keys", Math.max(0, keys)),
+                        new MemoryUse.Part("keys", state.keys()),
                         new MemoryUse.Part("sessions", state.sessions()),
                         new MemoryUse.Part("locks", state.locks()),
                         new MemoryUse.Part("counters", state.counters()),
-                        new MemoryUse.Part("services", state.services())));
+                        new MemoryUse.Part("services", state.services()),
+                        new MemoryUse.Part("results", state.results()),
+                        new MemoryUse.Part("prepared", state.prepared())));
     }
 }

@@ -158,6 +158,10 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private void bindProcess(MeterRegistry registry, Tags tags) {
+        Gauge.builder("balsa.build.info", () -> 1)
+                .description("Always 1; the label has the version of Balsa, with its commit and the commit's date")
+                .tags(tags.and("version", node.status().version().orElse("unknown")))
+                .register(registry);
         Timer pauses = Timer.builder("balsa.process.pause")
                 .description(
                         "For how long the node could not work: the process was stopped, collected garbage or found no free processor")

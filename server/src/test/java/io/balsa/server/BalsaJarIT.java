@@ -50,7 +50,7 @@ class BalsaJarIT {
         assertThat(result.out())
                 .matches("balsa \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?(\\+\\d{4}-\\d\\d-\\d\\d\\.[0-9a-f]{8})?\\R")
                 .contains(BalsaVersion.known().orElseThrow());
-        if (Files.exists(Repository.file(".git"))) {
+        if (Files.exists(Repository.file("").resolve(".git"))) {
             assertThat(result.out()).as("a build from a clone names its commit").contains("+");
         }
     }

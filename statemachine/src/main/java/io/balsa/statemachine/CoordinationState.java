@@ -45,13 +45,15 @@ final class CoordinationState {
      * @param format of the command
      */
     void useFormat(int format) {
-        if (format >= FormatVersions.WITH_TRANSACTIONS && format > usedFormat) {
+        if (format > FormatVersions.KNOWN_EVERYWHERE && format > usedFormat) {
             usedFormat = format;
-            keyValues.countVersions();
+            if (format >= FormatVersions.WITH_TRANSACTIONS) {
+                keyValues.countVersions();
+            }
         }
     }
 
-    /** The newest format of all commands so far, from {@link FormatVersions#WITH_TRANSACTIONS} on; 0 for earlier ones. */
+    /** The newest format of all commands so far; 0 while every released version knows them all. */
     int usedFormat() {
         return usedFormat;
     }

@@ -161,7 +161,7 @@ class AccessTableTest {
         assertThat(machine.accessRules().ofToken("secret")).isPresent();
     }
 
-    /** So a cluster that never had users can go back to an older version. */
+    /** So an older version can read it. */
     @Test
     void aSnapshotWithoutUsersIsThatOfEarlierVersions() {
         addUsers();
@@ -169,6 +169,9 @@ class AccessTableTest {
         changed(it -> it.setRemoveUser("root"));
         changed(it -> it.setRemoveRole("seller"));
         TestReplica without = new TestReplica();
+        // The head remembers that the format was used, in a field that earlier versions ignore.
+        without.execute(
+                Command.newBuilder().setVersion(FormatVersions.WITH_USERS).build());
         while (without.lastIndex() < replica.lastIndex()) {
             without.append(EntryType.CLOCK, new byte[0]);
         }

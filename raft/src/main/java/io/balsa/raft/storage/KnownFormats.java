@@ -78,6 +78,13 @@ public final class KnownFormats {
      */
     public boolean hear(NodeId peer, int format) {
         Integer before = formats.put(peer, format);
+        if (before != null && format < before) {
+            // Released versions may call such data damaged, and advise to discard it.
+            LOG.warn(
+                    "Node {} was started with an older version of Balsa. If it halts or rejects its data, start it with the newer version"
+                            + " again; do not discard the data",
+                    peer);
+        }
         return before == null || before != format;
     }
 

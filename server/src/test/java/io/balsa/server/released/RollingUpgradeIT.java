@@ -17,14 +17,16 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three processes of a released version are updated one after the other. Meanwhile a client writes, a second one holds a lock, and a
@@ -32,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("case-93")
 class RollingUpgradeIT {
-    private static final String RELEASED = "eef267a";
+    private static final String FIRST_PREVIEW = "eef267a";
+    private static final String LATEST_RELEASE = "8b0d93f3";
 
     /** Longer than any pause of a busy machine, so the holder keeps the lock. */
     private static final Duration TTL = Duration.ofMinutes(2);
@@ -50,9 +53,8 @@ class RollingUpgradeIT {
     private LockLease held;
     private CompletableFuture<LockLease> next;
 
-    @BeforeEach
-    void startReleasedNodes() {
-        released = ReleasedServer.of(RELEASED);
+    private void startReleasedNodes(String commit) {
+        released = ReleasedServer.of(commit);
         cluster = JarCluster.of(directory, 3);
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
@@ -87,6 +89,7 @@ class RollingUpgradeIT {
 
     @Test
     void theLeaderIsUpdatedLast() throws Exception {
+        startReleasedNodes(FIRST_PREVIEW);
         String leader = cluster.awaitLeader();
         for (String id : cluster.ids()) {
             if (!id.equals(leader)) {
@@ -100,10 +103,31 @@ class RollingUpgradeIT {
                         || cluster.cli("leader", "transfer").exitCode() == 0);
         update(leader);
         assertNothingIsLost();
+        assertAnOlderNodeStopsOnlyItself(leader);
     }
 
-    @Test
-    void theLeaderIsUpdatedFirstAndGoesBackOnce() throws Exception {
+    /** The node announces its older format before it reaches the entry that halts it. */
+    private void assertAnOlderNodeStopsOnlyItself(String mistaken) {
+        List<String> others =
+                cluster.ids().stream().filter(id -> !id.equals(mistaken)).toList();
+        cluster.stop(mistaken).succeeded();
+        cluster.downgrade(mistaken, released);
+        cluster.launch(mistaken);
+        assertThat(cluster.awaitEnd(mistaken).err()).contains("update this server");
+        cluster.cli("kv", "put", "offer", "today", "--ttl", "1h", "--timeout", "2m")
+                .succeeded();
+
+        others.forEach(cluster::kill);
+        others.forEach(cluster::start);
+        cluster.awaitLeader();
+        cluster.cli("kv", "put", "offer", "tomorrow", "--ttl", "1h", "--timeout", "2m")
+                .succeeded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_PREVIEW, LATEST_RELEASE})
+    void theLeaderIsUpdatedFirstAndGoesBackOnce(String commit) throws Exception {
+        startReleasedNodes(commit);
         String leader = cluster.awaitLeader();
         update(leader);
         restart(leader, false);
@@ -153,7 +177,7 @@ class RollingUpgradeIT {
         return NativeLock.on(session, LockOptions.renewing());
     }
 
-    /** Released nodes do not tell their version. */
+    /** Released nodes report no version, since they are not built by Maven. */
     private boolean isUpdated(String id) {
         return statusOf(id).orElseThrow().version().isPresent();
     }

@@ -33,8 +33,9 @@ import javax.tools.ToolProvider;
 public record ReleasedServer(Path classes) {
     private static final String MAIN = "io.balsa.server.Balsa";
 
-    /** The modules whose sources the server needs. */
-    private static final List<String> MODULES = List.of("raft", "statemachine", "lock", "simulation", "server");
+    /** The modules whose sources the server needs. Early versions lack some. */
+    private static final List<String> MODULES = List.of(
+            "raft", "statemachine", "backends", "lock", "discovery", "cap", "transaction", "simulation", "server");
 
     private static final Pattern PROTOC_VERSION = Pattern.compile(".*<protoc.version>(.*)</protoc.version>.*");
 
@@ -84,7 +85,13 @@ public record ReleasedServer(Path classes) {
         Path archive = work.resolve("sources.tar");
         List<String> export = new ArrayList<>(
                 List.of("git", "-C", root.toString(), "archive", "--format=tar", "--output=" + archive, commit));
-        MODULES.forEach(module -> export.add(module + "/src/main"));
+        for (String module : MODULES) {
+            String sources = module + "/src/main";
+            if (Host.run(List.of("git", "-C", root.toString(), "cat-file", "-e", commit + ":" + sources))
+                    .isSuccess()) {
+                export.add(sources);
+            }
+        }
         succeed(export);
         succeed(List.of("tar", "-xf", archive.toString(), "-C", work.toString()));
         Files.delete(archive);
@@ -93,8 +100,11 @@ public record ReleasedServer(Path classes) {
         Path protoc = Files.copy(protobufArtifact("protoc", ".exe"), work.resolve("protoc"));
         Files.setPosixFilePermissions(protoc, PosixFilePermissions.fromString("rwx------"));
         Path generated = Files.createDirectory(work.resolve("generated"));
-        for (String module : List.of("raft", "statemachine")) {
-            generate(protoc, work.resolve(module).resolve("src/main/proto"), generated);
+        for (String module : MODULES) {
+            Path protos = work.resolve(module).resolve("src/main/proto");
+            if (Files.isDirectory(protos)) {
+                generate(protoc, protos, generated);
+            }
         }
         Path classes = Files.createDirectory(work.resolve("classes"));
         compile(work, generated, classes);

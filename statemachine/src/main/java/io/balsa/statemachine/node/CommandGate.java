@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 public final class CommandGate implements PartsService {
     private final RaftService service;
     private final StateSizeLimit room;
-    private final MemberFormats formats = new MemberFormats();
+    private final MemberFormats formats;
     private final FormatUse formatUse;
     private final UnaryOperator<NodeStatus> completion;
     private final FailureCounts refusals = new FailureCounts();
@@ -54,7 +54,8 @@ public final class CommandGate implements PartsService {
                 stateMachine,
                 memory.share(MemoryBudget.Use.MAPS)::usedBytes);
         this.completion = completion;
-        this.formatUse = new FormatUse(service, formats, stateMachine::usesTransactionFormat);
+        this.formats = new MemberFormats(stateMachine::usedFormat);
+        this.formatUse = new FormatUse(service, formats);
     }
 
     /** Called when the node has started. From then on the formats and limits of the other members count too. */

@@ -8,41 +8,40 @@ import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.UseFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 
 /**
- * Tells the state machine that all members know the format of transactions, so that its state may have what the format adds. The leader does
- * this before it passes on the next command of a client. Thread-safe.
+ * Records in the log the newest format that all members know. From then on the state may have what the format adds, and no member can
+ * withdraw it (see {@link MemberFormats}). The leader does this before it passes on the next command of a client. Thread-safe.
  */
 final class FormatUse {
-    private static final byte[] USE_FORMAT = Command.newBuilder()
-            .setVersion(FormatVersions.WITH_TRANSACTIONS)
-            .setUseFormat(UseFormat.newBuilder().setFormat(FormatVersions.WITH_TRANSACTIONS))
-            .build()
-            .toByteArray();
-
     private final RaftService service;
     private final MemberFormats formats;
-    private final BooleanSupplier isUsed;
-    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+    private final AtomicBoolean isInFlight = new AtomicBoolean();
 
-    /** @param isUsed whether the state on this server has used the format */
-    FormatUse(RaftService service, MemberFormats formats, BooleanSupplier isUsed) {
+    FormatUse(RaftService service, MemberFormats formats) {
         this.service = service;
         this.formats = formats;
-        this.isUsed = isUsed;
     }
 
     /** Called before each command. The log has its commands in the order in which they come to Raft. */
     void beforeCommand() {
-        if (isUsed.getAsBoolean()
-                || isUnderWay.get()
-                || !formats.areKnownByAll(FormatVersions.WITH_TRANSACTIONS)
-                || !isUnderWay.compareAndSet(false, true)) {
+        if (formats.isUsed(FormatVersions.COMMAND) || isInFlight.get()) {
             return;
         }
-        CompletableFuture<ClientResponse> answer = service.submit(new ClientRequest.Propose(USE_FORMAT, true));
+        int format = formats.knownByAll();
+        // Older formats do not have this command.
+        if (format < FormatVersions.WITH_TRANSACTIONS
+                || formats.isUsed(format)
+                || !isInFlight.compareAndSet(false, true)) {
+            return;
+        }
+        byte[] command = Command.newBuilder()
+                .setVersion(format)
+                .setUseFormat(UseFormat.newBuilder().setFormat(format))
+                .build()
+                .toByteArray();
+        CompletableFuture<ClientResponse> answer = service.submit(new ClientRequest.Propose(command, true));
         // If it was lost, the next command tries again.
-        CompletableFuture<?> unused = answer.whenComplete((response, failure) -> isUnderWay.set(false));
+        CompletableFuture<?> unused = answer.whenComplete((response, failure) -> isInFlight.set(false));
     }
 }

@@ -7,6 +7,8 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.network.NettyRaftService;
@@ -16,9 +18,12 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.PeerDirectory;
+import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.session.Session;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +35,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that would halt a member of an older version is not written into the log. */
 class MemberFormatsTest {
@@ -44,21 +50,26 @@ class MemberFormatsTest {
     private static final Optional<LeaderHint> HINT = Optional.of(new LeaderHint(N2, "n2.example:7000"));
 
     private final Map<NodeId, Integer> known = new HashMap<>();
-    private final MemberFormats formats = new MemberFormats();
+    private final MemberFormats formats = new MemberFormats(() -> this.used);
+    private int used;
 
     private void join(Role role) {
+        join(role, 1, 0, 0);
+    }
+
+    private void join(Role role, long term, long lastApplied, long lastIndex) {
         NodeStatus status = new NodeStatus(
                 "cluster",
                 N1,
                 role,
-                1,
+                term,
                 HINT,
                 Configuration.of(List.of(N1, N2, N3)),
+                lastApplied,
+                lastApplied,
                 0,
-                0,
-                0,
-                0,
-                0,
+                1,
+                lastIndex,
                 List.of(),
                 Optional.empty());
         formats.join(() -> status, new PeerDirectory() {
@@ -76,40 +87,76 @@ class MemberFormatsTest {
 
     /** So the state has what the format adds from the first command on that finds all members updated. */
     @Test
-    void theLeaderWritesThatAllMembersKnowTheFormatOfTransactions() {
-        List<Command.OperationCase> log = new ArrayList<>();
+    void theLeaderWritesTheNewestFormatThatAllMembersKnow() {
+        List<Integer> log = new ArrayList<>();
         CompletableFuture<ClientResponse> answer = new CompletableFuture<>();
-        AtomicBoolean isUsed = new AtomicBoolean();
         FormatUse use = new FormatUse(
                 request -> {
-                    log.add(operationOf((ClientRequest.Propose) request));
+                    log.add(formatOf((ClientRequest.Propose) request));
                     return answer;
                 },
-                formats,
-                isUsed::get);
+                formats);
         use.beforeCommand();
         join(Role.LEADER);
-        known.putAll(Map.of(N2, FormatVersions.COMMAND, N3, FormatVersions.WITH_TRANSACTIONS - 1));
+        known.putAll(Map.of(N2, FormatVersions.COMMAND + 1, N3, 5));
         use.beforeCommand();
         assertThat(log).isEmpty();
-        known.put(N3, FormatVersions.WITH_TRANSACTIONS);
+        known.put(N3, 6);
         use.beforeCommand();
         use.beforeCommand();
-        assertThat(log).containsExactly(Command.OperationCase.USE_FORMAT);
+        assertThat(log).containsExactly(6);
         answer.complete(new ClientResponse.Busy());
         use.beforeCommand();
-        assertThat(log).as("the first was lost").hasSize(2);
-        isUsed.set(true);
+        assertThat(log).as("the first was lost").containsExactly(6, 6);
+        used = 6;
         use.beforeCommand();
         assertThat(log).hasSize(2);
+        known.put(N3, FormatVersions.COMMAND + 1);
+        use.beforeCommand();
+        used = FormatVersions.COMMAND;
+        use.beforeCommand();
+        assertThat(log).containsExactly(6, 6, FormatVersions.COMMAND);
     }
 
-    private static Command.OperationCase operationOf(ClientRequest.Propose request) {
+    private static int formatOf(ClientRequest.Propose request) {
         try {
-            return Command.parseFrom(request.command()).getOperationCase();
+            Command command = Command.parseFrom(request.command());
+            assertThat(command.getUseFormat().getFormat()).isEqualTo(command.getVersion());
+            return command.getVersion();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 6, 7})
+    void anOlderMemberDoesNotWithdrawAFormatInUse(int format) throws IOException {
+        CoordinationStateMachine applied = new CoordinationStateMachine();
+        byte[] command = Command.newBuilder().setVersion(format).build().toByteArray();
+        applied.apply(new LogEntry(1, 1, EntryType.COMMAND, 0, command));
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        applied.cutSnapshot().writeTo(snapshot);
+        CoordinationStateMachine restarted = new CoordinationStateMachine();
+        restarted.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+        known.putAll(Map.of(N2, FormatVersions.COMMAND, N3, 0));
+        join(Role.LEADER);
+        for (CoordinationStateMachine state : List.of(applied, restarted)) {
+            used = state.usedFormat();
+            assertThat(formats.refusalOf(format)).isEmpty();
+            assertThat(formats.refusalOf(format + 1)).containsInstanceOf(ClientResponse.Invalid.class);
+        }
+    }
+
+    /** Its log may use the format in entries that it has not applied yet. */
+    @Test
+    void aNewLeaderRejectsForGoodOnlyWhenItHasAppliedItsBacklog() {
+        join(Role.LEADER, 1, 4, 9);
+        assertThat(formats.refusalOf(6)).containsInstanceOf(ClientResponse.Unavailable.class);
+        join(Role.LEADER, 1, 9, 20);
+        assertThat(formats.refusalOf(6)).containsInstanceOf(ClientResponse.Invalid.class);
+        join(Role.LEADER, 3, 9, 30);
+        assertThat(formats.refusalOf(6)).containsInstanceOf(ClientResponse.Unavailable.class);
     }
 
     @Test

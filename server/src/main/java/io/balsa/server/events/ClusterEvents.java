@@ -1,5 +1,6 @@
 package io.balsa.server.events;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -85,12 +86,21 @@ final class ClusterEvents {
             if (isMajorityLeft(status, missing)) {
                 return Event.warning(text + "Node " + status.id() + " is connected to a majority of the voters"
                         + (missing.isEmpty() ? "" : ", but not to " + names(missing))
-                        + ". If this lasts, look for slow disks and at the logs of the other nodes");
+                        + ". If this lasts, look at the logs of the other nodes: they may not reach each other, need"
+                        + " further voters for a membership change, or have slow disks");
             }
             return Event.warning(text + "Node " + status.id() + " does not reach " + names(missing)
-                    + ", and a majority of " + names(status.voters())
-                    + " must run. Start the missing nodes, or repair the network between them");
+                    + ", and " + quorum(status.configuration())
+                    + ". Start the missing nodes, or repair the network between them");
         });
+    }
+
+    private static String quorum(Configuration members) {
+        return "a majority of " + names(members.voters())
+                + (members.isJoint()
+                        ? " and of " + names(members.outgoingVoters())
+                                + " must run, because a membership change is in flight"
+                        : " must run");
     }
 
     /** Only the leader reports silent voters, so that the others do not repeat it. */
@@ -157,13 +167,19 @@ final class ClusterEvents {
     }
 
     private static List<NodeId> unreachable(Observation now) {
-        TreeSet<NodeId> missing = new TreeSet<>(now.status().voters());
+        TreeSet<NodeId> missing = new TreeSet<>(now.status().configuration().allVoters());
         missing.removeAll(now.reachable());
         return List.copyOf(missing);
     }
 
     private static boolean isMajorityLeft(NodeStatus status, Collection<NodeId> missing) {
-        return 2 * (status.voters().size() - missing.size()) > status.voters().size();
+        Configuration members = status.configuration();
+        return isMajorityLeft(members.voters(), missing)
+                && (!members.isJoint() || isMajorityLeft(members.outgoingVoters(), missing));
+    }
+
+    private static boolean isMajorityLeft(List<NodeId> voters, Collection<NodeId> missing) {
+        return 2 * voters.stream().filter(voter -> !missing.contains(voter)).count() > voters.size();
     }
 
     private static String names(Collection<NodeId> ids) {

@@ -33,17 +33,18 @@ class EventsTest {
     private static final NodeId N3 = NodeId.of("n3");
     private static final long GIB = 1L << 30;
 
-    private static final Map<String, String> USUAL = Map.of(
-            "leader", "n2",
-            "reaches", "n1,n2,n3",
-            "members", "n1,n2,n3",
-            "term", "3",
-            "stateMegabytes", "0",
-            "connections", "0",
-            "rejected", "0",
-            "sharePercent", "0",
-            "roundTripMillis", "0",
-            "freeDiskMegabytes", "51200");
+    private static final Map<String, String> USUAL = Map.ofEntries(
+            Map.entry("leader", "n2"),
+            Map.entry("reaches", "n1,n2,n3"),
+            Map.entry("members", "n1,n2,n3"),
+            Map.entry("outgoing", "none"),
+            Map.entry("term", "3"),
+            Map.entry("stateMegabytes", "0"),
+            Map.entry("connections", "0"),
+            Map.entry("rejected", "0"),
+            Map.entry("sharePercent", "0"),
+            Map.entry("roundTripMillis", "0"),
+            Map.entry("freeDiskMegabytes", "51200"));
 
     private ClusterEvents cluster = new ClusterEvents();
     private RoomEvents room = new RoomEvents();
@@ -123,7 +124,12 @@ class EventsTest {
                         isLeading ? Role.LEADER : Role.FOLLOWER,
                         number("term"),
                         leader.map(id -> new LeaderHint(id, "host:1")),
-                        Configuration.of(List.copyOf(nodes("members"))),
+                        new Configuration(
+                                List.copyOf(nodes("members")),
+                                List.copyOf(nodes("outgoing")),
+                                List.of(),
+                                List.of(),
+                                Map.of()),
                         1,
                         1,
                         0,

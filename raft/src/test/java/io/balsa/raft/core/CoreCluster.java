@@ -164,7 +164,13 @@ final class CoreCluster {
 
     /** Delivers messages and makes entries durable until nothing more happens. */
     void settle() {
+        settle(message -> false);
+    }
+
+    /** Like {@link #settle()}, but loses some messages. */
+    void settle(Predicate<Message> isLost) {
         for (int round = 0; round < MAX_ROUNDS; round++) {
+            inFlight.removeIf(isLost);
             boolean quiet =
                     inFlight.stream().noneMatch(message -> server(message.to()).isReceptive());
             deliverAll();

@@ -1,14 +1,11 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.Records;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -61,7 +58,10 @@ final class CoreServer {
 
     /** The running core. */
     RaftCore core() {
-        return Objects.requireNonNull(core, () -> id() + " is down");
+        if (core == null) {
+            throw new IllegalStateException(id() + " is down");
+        }
+        return core;
     }
 
     /** The log as the core sees it, durable or not. For a stopped server, the log on its disk. */
@@ -120,7 +120,20 @@ final class CoreServer {
         Invariant.check(core == null, "a server starts only when it is down");
         // A new seed for each run, as in a real server.
         long seed = options.seed() + 1_000_003L * runs++;
-        CoreOptions ofThisRun = Records.with(options, Map.of("seed", seed));
+        CoreOptions ofThisRun = new CoreOptions(
+                options.self(),
+                options.initialConfiguration(),
+                options.heartbeatMillis(),
+                options.electionTimeoutMillis(),
+                seed,
+                options.maxMessageBytes(),
+                options.maxInflightMessages(),
+                options.maxGatheringMillis(),
+                options.maxUncommittedBytes(),
+                options.maxPendingReads(),
+                options.maxCachedBytes(),
+                options.electionPriority(),
+                options.maxClockDriftPercent());
         disk.recover();
         Optional<SnapshotMetadata> snapshot = disk.snapshot();
         log.clear();

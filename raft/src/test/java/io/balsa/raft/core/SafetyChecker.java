@@ -57,6 +57,14 @@ final class SafetyChecker implements ClusterObserver {
     private final List<Configuration> committedGroups = new ArrayList<>();
     private long confirmedReads;
     private long trace = 17;
+    private boolean isTracing = true;
+
+    /** A checker whose {@link #trace} stays constant. The trace costs more than all checks together. */
+    static SafetyChecker withoutTrace() {
+        SafetyChecker checker = new SafetyChecker();
+        checker.isTracing = false;
+        return checker;
+    }
 
     void watch(CoreCluster watched) {
         cluster = watched;
@@ -161,7 +169,9 @@ final class SafetyChecker implements ClusterObserver {
 
     @Override
     public void effects(CoreServer server, Ready ready) {
-        trace = trace * 31 + ready.toString().hashCode();
+        if (isTracing) {
+            trace = trace * 31 + ready.toString().hashCode();
+        }
         checkTerm(server);
         ready.append().ifPresent(append -> checkAppend(server, ready, append));
         checkLeader(server, ready);

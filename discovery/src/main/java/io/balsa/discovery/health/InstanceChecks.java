@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +40,11 @@ final class InstanceChecks implements ServiceListener, AutoCloseable {
     private final Optional<HealthCheckConfig> otherwise;
     private final Prober prober;
     private final ThreadTimer timer = new ThreadTimer("balsa-health-timer");
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     // Guarded by this.
     private final Map<Key, CheckedInstance> instances = new HashMap<>();
+    private final CheckMemory memory = new CheckMemory(CheckMemory.MAX_BYTES, this::warnOfFullMemory);
     private boolean isOver;
 
     /**
@@ -51,6 +55,19 @@ final class InstanceChecks implements ServiceListener, AutoCloseable {
         this.services = services;
         this.otherwise = otherwise;
         this.prober = prober;
+    }
+
+    @Override
+    public Function<RegisteredService, Optional<RegisteredService>> listFilter() {
+        return new CheckMemory(CheckMemory.MAX_BYTES, this::warnOfFullMemory)::admit;
+    }
+
+    private void warnOfFullMemory() {
+        if (otherwise.isPresent() && !hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "some instances are not checked: health checks may take {} MiB, a sixteenth of the heap; restart the nodes with a larger heap (-Xmx)",
+                    CheckMemory.MAX_BYTES >> 20);
+        }
     }
 
     @Override
@@ -88,24 +105,33 @@ final class InstanceChecks implements ServiceListener, AutoCloseable {
         CheckedInstance forgotten = instances.remove(key);
         if (forgotten != null) {
             forgotten.cancel();
+            memory.release(forgotten.service());
         }
     }
 
-    private void changed(RegisteredService service) {
-        Key key = Key.of(service);
-        Optional<HealthCheckConfig> check = checkOf(service.instance());
+    private void changed(RegisteredService registered) {
+        Key key = Key.of(registered);
         CheckedInstance present = instances.get(key);
-        if (isOver || (check.isEmpty() && !service.isFailingCheck())) {
+        Optional<HealthCheckConfig> check = checkOf(registered.instance());
+        if (isOver || (check.isEmpty() && !registered.isFailingCheck())) {
             forget(key);
-        } else if (present != null && present.check().equals(check) && isAtTheSamePlace(present, service)) {
-            present.update(service);
-        } else {
-            forget(key);
-            CheckedInstance added = new CheckedInstance(service, check);
+            return;
+        }
+        if (present != null && present.check().equals(check) && isAtTheSamePlace(present, registered)) {
+            memory.release(present.service());
+            memory.admit(registered)
+                    .ifPresentOrElse(
+                            present::update, () -> instances.remove(key).cancel());
+            return;
+        }
+        forget(key);
+        memory.admit(registered).ifPresent(service -> {
+            CheckedInstance added = new CheckedInstance(
+                    service, check.filter(fits -> !service.instance().metadata().isEmpty()));
             instances.put(key, added);
             // Start at a random time, so that a new leader does not check all instances at once.
             checkLater(key, added, ThreadLocalRandom.current().nextLong(intervalNanos(added)));
-        }
+        });
     }
 
     private static boolean isAtTheSamePlace(CheckedInstance present, RegisteredService service) {

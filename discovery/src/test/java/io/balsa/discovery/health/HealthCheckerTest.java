@@ -9,8 +9,12 @@ import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.RegisteredService;
+import io.balsa.statemachine.session.ServiceEvent;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.statemachine.session.ServiceList;
+import io.balsa.statemachine.session.ServiceListener;
 import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -19,10 +23,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +127,40 @@ class HealthCheckerTest {
         registerMarked("none", Map.of());
         registerMarked("wrong", Map.of("check", "http timeout=1h"));
         awaitNoMark();
+    }
+
+    /** The instances need several responses. */
+    @Test
+    void aLeaderListsOnlyWhatItsChecksNeed() throws IOException {
+        first.close();
+        for (int i = 0; i < 400; i++) {
+            Map<String, String> metadata = Map.of(i == 399 ? "check" : "zone", "tcp", "notes", "x".repeat(4_000));
+            session.services()
+                    .register(ServiceInstance.of("orders", "o" + i, "127.0.0.1", 1)
+                            .withMetadata(metadata));
+        }
+        CompletableFuture<ServiceList> listed = new CompletableFuture<>();
+        try (InstanceChecks checks =
+                new InstanceChecks(session.services(), Optional.of(QUICK), Prober.start(new AddressRule(true)))) {
+            session.services().watch(Services.ALL, new ServiceListener() {
+                @Override
+                public Function<RegisteredService, Optional<RegisteredService>> listFilter() {
+                    return checks.listFilter();
+                }
+
+                @Override
+                public void onList(ServiceList list) {
+                    listed.complete(list);
+                }
+
+                @Override
+                public void onEvent(ServiceEvent event) {}
+            });
+            assertThat(listed.join().services())
+                    .singleElement()
+                    .extracting(service -> service.instance().metadata())
+                    .isEqualTo(Map.of("check", "tcp"));
+        }
     }
 
     @Test

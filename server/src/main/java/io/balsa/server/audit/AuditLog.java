@@ -33,6 +33,9 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     private static final int MAX_WAITING = 8_192;
+    /** Of the names in the waiting events: 2 to 4 MiB. */
+    static final long MAX_WAITING_CHARS = 2 << 20;
+
     private static final int MAX_BATCH = 128;
     /** Longer names are cut, so that waiting events take little memory. */
     private static final int MAX_NAME_LENGTH = 1_024;
@@ -51,11 +54,16 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
     private final Optional<AuditStore> store;
     private final BlockingQueue<Entry> waiting;
     private final AtomicLong leftOut = new AtomicLong();
+    private final AtomicLong waitingChars = new AtomicLong();
     private final Thread writer = new Thread(this::write, "balsa-audit");
     private volatile boolean isClosing;
     private boolean isFailing;
 
-    private record Entry(Instant time, String user, String host, String operation, String name, String result) {}
+    private record Entry(Instant time, String user, String host, String operation, String name, String result) {
+        int chars() {
+            return user.length() + name.length();
+        }
+    }
 
     AuditLog(Optional<AuditStore> store, boolean hearsReads, int maxWaiting) {
         this.store = store;
@@ -104,7 +112,8 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
                 event.demand().operation(),
                 shorten(event.demand().name()),
                 event.result());
-        if (isClosing || !waiting.offer(entry)) {
+        if (waitingChars.addAndGet(entry.chars()) > MAX_WAITING_CHARS || isClosing || !waiting.offer(entry)) {
+            waitingChars.addAndGet(-entry.chars());
             leftOut.incrementAndGet();
         }
     }
@@ -129,6 +138,7 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
             }
             isLast = isClosing && waiting.isEmpty();
             batch.remove(END);
+            batch.forEach(entry -> waitingChars.addAndGet(-entry.chars()));
             append(batch);
             batch.clear();
         }

@@ -158,6 +158,22 @@ class AuditLogTest {
     }
 
     @Test
+    void longNamesThatWaitForASlowDiskAreBoundedInSize() throws InterruptedException {
+        Disk disk = new Disk();
+        try (AuditLog log = new AuditLog(Optional.of(disk), false, 8_192)) {
+            log.answered(event("first", PUT, "done"));
+            disk.isAsked.await();
+            String name = "x".repeat(1_024);
+            for (int i = 0; i < AuditLog.MAX_WAITING_CHARS / (2L * name.length()) + 7; i++) {
+                log.answered(event(name, new Demand("kv put", name, Set.of(Right.WRITE)), "done"));
+            }
+            long missing = log.missingEvents();
+            disk.isQuick.countDown();
+            assertThat(missing).isEqualTo(7);
+        }
+    }
+
+    @Test
     void afterAFullDiskALineSaysHowManyEventsAreMissing() {
         Disk disk = new Disk();
         disk.isQuick.countDown();

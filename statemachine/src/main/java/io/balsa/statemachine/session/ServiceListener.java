@@ -1,6 +1,8 @@
 package io.balsa.statemachine.session;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Gets the changes of services, in order and without gaps. Each watch calls its listener on its own thread, which may block. */
 public interface ServiceListener extends WatchListener {
@@ -9,6 +11,16 @@ public interface ServiceListener extends WatchListener {
      * example after a long outage. Instances that are not in the list were removed.
      */
     void onList(ServiceList list);
+
+    /**
+     * For a listener that can't hold a copy of all instances. Called each time that the watch begins to read a list, on any thread.
+     *
+     * @return gets each instance as it arrives, one at a time, and must not block. {@link #onList} has only what it returns. Events are
+     *     not filtered
+     */
+    default Function<RegisteredService, Optional<RegisteredService>> listFilter() {
+        return Optional::of;
+    }
 
     /** Called after each change of an instance. */
     void onEvent(ServiceEvent event);

@@ -6,8 +6,11 @@ import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.ListServices;
 import io.balsa.statemachine.proto.ServiceEvent;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads a list of services that may need several answers. Each part shows the state at another log index. The last part has
@@ -33,11 +36,19 @@ final class ServiceParts {
     private final String name;
     private final ReadConsistency consistency;
     private final String what;
-    private final TreeMap<Key, io.balsa.statemachine.proto.RegisteredService> services = new TreeMap<>();
+    private final Supplier<Function<RegisteredService, Optional<RegisteredService>>> filters;
+    private final TreeMap<Key, RegisteredService> services = new TreeMap<>();
+    private Function<RegisteredService, Optional<RegisteredService>> filter = Optional::of;
     private long firstIndex;
     private int attempts = 1;
 
-    private ServiceParts(ClientSession session, String name, ReadConsistency consistency, String what) {
+    private ServiceParts(
+            ClientSession session,
+            String name,
+            ReadConsistency consistency,
+            String what,
+            Supplier<Function<RegisteredService, Optional<RegisteredService>>> filters) {
+        this.filters = filters;
         this.session = session;
         this.name = name;
         this.consistency = consistency;
@@ -47,11 +58,22 @@ final class ServiceParts {
     /** @param what the name of the request in messages */
     static CompletableFuture<ServiceList> list(
             ClientSession session, String name, ReadConsistency consistency, String what) {
-        return new ServiceParts(session, name, consistency, what).begin();
+        return list(session, name, consistency, what, () -> Optional::of);
+    }
+
+    /** @param filters see {@link ServiceListener#listFilter} */
+    static CompletableFuture<ServiceList> list(
+            ClientSession session,
+            String name,
+            ReadConsistency consistency,
+            String what,
+            Supplier<Function<RegisteredService, Optional<RegisteredService>>> filters) {
+        return new ServiceParts(session, name, consistency, what, filters).begin();
     }
 
     private CompletableFuture<ServiceList> begin() {
         services.clear();
+        filter = filters.get();
         firstIndex = 0;
         ListServices first =
                 ListServices.newBuilder().setName(name).setInParts(true).build();
@@ -68,17 +90,19 @@ final class ServiceParts {
         }
         io.balsa.statemachine.proto.ServiceList list = answer.getServiceList();
         if (firstIndex == 0 && !list.getHasMore()) {
-            return CompletableFuture.completedFuture(Wire.serviceList(list));
+            return CompletableFuture.completedFuture(new ServiceList(
+                    Wire.serviceList(list).services().stream()
+                            .flatMap(service -> filter.apply(service).stream())
+                            .toList(),
+                    list.getIndex()));
         }
         if (list.getIsOutdated()) {
             return again();
         }
-        list.getServicesList().forEach(service -> services.put(Key.of(service), service));
+        list.getServicesList().forEach(this::put);
         if (!list.getHasMore()) {
             list.getChangesList().forEach(this::correct);
-            List<RegisteredService> all =
-                    services.values().stream().map(Wire::registered).toList();
-            return CompletableFuture.completedFuture(new ServiceList(all, list.getIndex()));
+            return CompletableFuture.completedFuture(new ServiceList(List.copyOf(services.values()), list.getIndex()));
         }
         if (firstIndex == 0) {
             firstIndex = list.getIndex();
@@ -104,9 +128,15 @@ final class ServiceParts {
                 : begin();
     }
 
+    private void put(io.balsa.statemachine.proto.RegisteredService service) {
+        Key key = Key.of(service);
+        filter.apply(Wire.registered(service))
+                .ifPresentOrElse(kept -> services.put(key, kept), () -> services.remove(key));
+    }
+
     private void correct(ServiceEvent change) {
         switch (change.getKind()) {
-            case REGISTERED, UPDATED -> services.put(Key.of(change.getService()), change.getService());
+            case REGISTERED, UPDATED -> put(change.getService());
             case DEREGISTERED, EXPIRED -> services.remove(Key.of(change.getService()));
             case UNSPECIFIED, UNRECOGNIZED -> throw Wire.unexpected(what, change.getKind());
         }

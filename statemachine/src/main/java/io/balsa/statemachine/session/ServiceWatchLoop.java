@@ -65,10 +65,17 @@ final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
 
     private void list() {
         // A watch that begins after an acknowledged registration must have it in the list.
-        ask(SessionServices.list(session(), name, ReadConsistency.LINEARIZABLE), list -> {
-            listener.onList(list);
-            index = list.index();
-        });
+        ask(
+                ServiceParts.list(
+                        session(),
+                        name,
+                        ReadConsistency.LINEARIZABLE,
+                        SessionServices.whatDiscover(name),
+                        listener::listFilter),
+                list -> {
+                    listener.onList(list);
+                    index = list.index();
+                });
     }
 
     private void tell(Answer answer) {

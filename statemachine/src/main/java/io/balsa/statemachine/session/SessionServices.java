@@ -176,7 +176,7 @@ final class SessionServices implements Services {
         return ServiceParts.list(session, name, consistency, whatDiscover(name));
     }
 
-    private static String whatDiscover(String name) {
+    static String whatDiscover(String name) {
         return name.isEmpty() ? "list all services" : "list service '" + name + "'";
     }
 

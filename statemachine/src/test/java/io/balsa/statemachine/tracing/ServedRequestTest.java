@@ -30,6 +30,12 @@ class ServedRequestTest {
     }
 
     @Test
+    void aWaitingSpanDoesNotRetainALongName() {
+        assertThat(new RequestName("kv put", "k".repeat(1 << 20)).subject())
+                .isEqualTo("k".repeat(RequestName.MAX_SUBJECT_LENGTH) + "…");
+    }
+
+    @Test
     void aCommitThatIsReportedLateCountsOnce() {
         request.appended(7);
         request.applied();

@@ -1,13 +1,15 @@
 package io.balsa.server.http;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * The part of the port that reads and changes the state of the cluster.
  *
  * @param routes one for each method of each path
+ * @param essential the routes that work also at the limit of connections and have their own threads, such as {@code PUT /v1/lock}
  */
-public record Api(List<Route> routes) {
+public record Api(List<Route> routes, Set<String> essential) {
     /** Requests to one path with one method. */
     public sealed interface Route {
         String method();
@@ -44,5 +46,11 @@ public record Api(List<Route> routes) {
 
     public Api {
         routes = List.copyOf(routes);
+        essential = Set.copyOf(essential);
+    }
+
+    /** An API without essential routes. */
+    public Api(List<Route> routes) {
+        this(routes, Set.of());
     }
 }

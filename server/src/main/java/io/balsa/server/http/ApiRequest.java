@@ -6,19 +6,22 @@ import io.netty.handler.codec.http.HttpUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A request to a {@link Resource}: the parameters of its address, and the fields of the JSON object in its body. */
 public final class ApiRequest {
     private final Inputs inputs;
     private final Map<String, String> parameters;
     private final JsonFields fields;
-    private final CompletableFuture<Void> left;
+    private final Call call;
 
     private ApiRequest(Inputs inputs, Call call) {
         this.inputs = inputs;
         this.parameters = call.parameters();
         this.fields = fields(call);
-        this.left = call.left();
+        this.call = call;
         fields.requireOnly(inputs.fields());
     }
 
@@ -109,9 +112,44 @@ public final class ApiRequest {
         return fields;
     }
 
+    /**
+     * Reserves memory for a response that may be large, and then starts the work that makes it. Requests wait for memory in turn.
+     *
+     * @param bytes the most that the work can hold
+     * @return fails with status 503 if there is no capacity in time; the work is not started then
+     */
+    public CompletableFuture<Page> withCapacity(long bytes, Supplier<CompletableFuture<Page>> work) {
+        Allowance memory = call.memory().responses();
+        Allowance.Hold hold = memory.reserve(bytes);
+        CompletableFuture<Page> made = hold.granted().isDone()
+                ? hold.granted().thenCompose(granted -> work.get())
+                : inTime(hold, memory).thenComposeAsync(granted -> work.get(), call.makers());
+        CompletableFuture<Page> page = new CompletableFuture<>();
+        CompletableFuture<Page> unused = made.whenComplete((response, failure) -> {
+            // First, so that the connection has charged the response before the next request gets the memory.
+            if (failure == null) {
+                page.complete(response);
+            } else {
+                page.completeExceptionally(failure);
+            }
+            hold.release();
+        });
+        return page;
+    }
+
+    private CompletableFuture<Void> inTime(Allowance.Hold hold, Allowance memory) {
+        CompletableFuture<Void> granted = hold.granted().copy();
+        Future<?> timeout = call.network()
+                .schedule(
+                        () -> granted.completeExceptionally(memory.exhausted()),
+                        call.limits().capacityWait().toMillis(),
+                        TimeUnit.MILLISECONDS);
+        return whileConnected(granted).whenComplete((done, failure) -> timeout.cancel(false));
+    }
+
     /** Cancels something when the client has closed its connection. */
     public <T> CompletableFuture<T> whileConnected(CompletableFuture<T> answer) {
-        CompletableFuture<Void> unused = left.thenRun(() -> answer.cancel(false));
+        CompletableFuture<Void> unused = call.left().thenRun(() -> answer.cancel(false));
         return answer;
     }
 }

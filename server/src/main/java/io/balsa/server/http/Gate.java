@@ -14,7 +14,6 @@ import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.UnicodeText;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -38,6 +37,9 @@ final class Gate implements AutoCloseable {
 
     /** Requests that may take long: watches, and those that wait for a lock. */
     static final int MOST_WAITING = 200;
+
+    /** They hold their bodies for long. The largest request for a lock fits, also if all its characters are escaped. */
+    static final int MAX_WAITING_BODY_BYTES = 16 << 10;
 
     private final boolean needsCertificate;
     private final Semaphore waiting = new Semaphore(MOST_WAITING);
@@ -75,41 +77,28 @@ final class Gate implements AutoCloseable {
     /** Like {@link #answer}, for a request that may take long. There is a limited number of them. */
     CompletableFuture<Page> answerLater(
             Call call, String operation, Function<Users.User, CompletableFuture<Page>> page) {
-        return waiting(call) ? answer(call, operation, page) : CompletableFuture.completedFuture(tooMany());
+        return rejectWaiting(call)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> answer(call, operation, page));
     }
 
     /** Begins a watch for a user. */
     CompletableFuture<AutoCloseable> watch(Call call, HttpEvents events, Api.Watched route) {
-        if (!waiting(call)) {
-            events.end(tooMany());
+        Optional<Page> rejection = rejectWaiting(call);
+        if (rejection.isPresent()) {
+            events.end(rejection.get());
             return CompletableFuture.completedFuture(() -> {});
         }
-        EventStream stream = new EventStream() {
-            @Override
-            public Optional<String> lastEventId() {
-                return events.lastEventId();
-            }
-
-            @Override
-            public void send(String id, String kind, Map<String, ?> data) {
-                events.send(id, kind, data);
-            }
-
-            @Override
-            public void fail(Throwable cause) {
-                events.end(pageOf(call, cause));
-            }
-        };
         if (call.headers().contains(HttpHeaderNames.AUTHORIZATION)) {
-            events.checkWithHeartbeats(() -> checkAgain(call, stream));
+            events.checkWithHeartbeats(() -> checkAgain(call, events));
         }
         return this.<AutoCloseable>enter(
                         call,
                         "watch",
                         user -> CompletableFuture.completedFuture(
-                                route.source().watch(user.client(), ApiRequest.of(call, route.inputs()), stream)))
+                                route.source().watch(user.client(), ApiRequest.of(call, route.inputs()), events)))
                 .exceptionally(failure -> {
-                    stream.fail(failure);
+                    events.fail(failure);
                     return () -> {};
                 });
     }
@@ -138,17 +127,26 @@ final class Gate implements AutoCloseable {
         }
     }
 
-    private boolean waiting(Call call) {
-        if (!waiting.tryAcquire()) {
-            return false;
+    /** Counts and charges a request that may take long, until it ends. Returns the error if it is beyond a limit. */
+    private Optional<Page> rejectWaiting(Call call) {
+        if (call.content().length > MAX_WAITING_BODY_BYTES) {
+            return Optional.of(RequestBodies.tooLarge(MAX_WAITING_BODY_BYTES));
         }
-        CompletableFuture<Void> unused = call.left().thenRun(waiting::release);
-        return true;
-    }
-
-    private static Page tooMany() {
-        return Page.error(
-                503, "busy", "there are " + MOST_WAITING + " watches and requests for locks already; try again later");
+        if (!waiting.tryAcquire()) {
+            return Optional.of(Page.error(
+                    503,
+                    "busy",
+                    "there are " + MOST_WAITING + " watches and requests for locks already; try again later"));
+        }
+        Allowance memory = call.memory().watches();
+        Optional<Allowance.Hold> hold = memory.tryReserve(PortMemory.WATCH_BYTES);
+        CompletableFuture<Void> unused = call.left().thenRun(() -> {
+            hold.ifPresent(Allowance.Hold::release);
+            waiting.release();
+        });
+        return hold.isPresent()
+                ? Optional.empty()
+                : Optional.of(memory.exhausted().page());
     }
 
     private <T> CompletableFuture<T> enter(

@@ -1,32 +1,28 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.port.ClientIdentity;
-import io.balsa.raft.port.SystemClock;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.DateFormatter;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
-import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,7 +53,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static final String API = "/v1/";
 
     private final HttpPort port;
-    private final RequestBodies bodies;
+    private final BodyAdmission bodies;
+    private Outbox outbox;
     private Optional<String> certificateName = Optional.empty();
     private ScheduledFuture<?> deadline;
     private boolean isBusy;
@@ -67,10 +64,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private CompletableFuture<Void> left = new CompletableFuture<>();
 
-    /** How to answer a request. */
-    private record Reply(boolean isHead, boolean keepsAlive, Set<String> methods) {}
+    /**
+     * How to answer a request.
+     *
+     * @param releaseBody releases the memory of the request, which its work may hold also after the client has left
+     */
+    private record Reply(boolean isHead, boolean keepsAlive, Set<String> methods, Runnable releaseBody) {}
 
-    private HttpConnection(HttpPort port, RequestBodies bodies) {
+    private HttpConnection(HttpPort port, BodyAdmission bodies) {
         this.port = port;
         this.bodies = bodies;
     }
@@ -79,13 +80,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     static void begin(Channel channel, HttpPort port) {
         HttpDecoderConfig limits =
                 new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES);
-        RequestBodies bodies = new RequestBodies(port.bodyRoom());
+        BodyAdmission bodies = new BodyAdmission(port);
         channel.pipeline()
                 .addLast(new HttpServerCodec(limits))
                 .addLast(bodies)
+                .addLast(new RequestBodies())
                 // Passes on no further request while this connection does not read.
                 .addLast(new FlowControlHandler())
                 .addLast(new HttpConnection(port, bodies));
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        outbox = new Outbox(context, port.limits().stall());
     }
 
     @Override
@@ -102,6 +109,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (event instanceof SslHandshakeCompletionEvent end && end.isSuccess()) {
             SslHandler tls = context.pipeline().get(SslHandler.class);
             certificateName = port.certificateName(tls.engine().getSession());
+        } else if (event.equals(BodyAdmission.PROGRESS) && !isBusy) {
+            awaitRequest(context);
         }
         super.userEventTriggered(context, event);
     }
@@ -121,6 +130,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         stopDeadline();
+        outbox.close();
         left.complete(null);
         if (next != null) {
             next.release();
@@ -150,10 +160,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         stopDeadline();
         port.connections().busy(context.channel());
         Target target = Target.of(request.uri());
+        boolean isBeyondLimit = port.connections().isReserved(context.channel());
         Reply reply = new Reply(
                 request.method().equals(HttpMethod.HEAD),
-                HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess(),
-                port.pages().methods(target.path()));
+                HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !isBeyondLimit,
+                port.pages().methods(target.path()),
+                bodies.take());
         Optional<Page> refusal = refusal(context, request, target);
         if (refusal.isPresent()) {
             answer(context, refusal.get(), reply);
@@ -171,6 +183,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         boolean waits = source instanceof Pages.Made made && made.waits();
+        boolean isEssential =
+                port.pages().isEssential(target.path(), request.method().name());
         isWatching = source instanceof Pages.Events;
         Call call = new Call(
                 identity(context),
@@ -178,8 +192,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 request.headers().copy(),
                 ByteBufUtil.getBytes(request.content()),
                 left,
-                waits ? port.waiters() : port.makers());
-        answer(context, source, call, reply);
+                waits ? port.waiters(isEssential) : port.makers(),
+                context.executor(),
+                port.memory(),
+                port.limits());
+        if (isBeyondLimit && !isEssential) {
+            reject(context, source, call, reply, port.connections().exhausted().page());
+        } else {
+            answer(context, source, call, reply);
+        }
     }
 
     private ClientIdentity identity(ChannelHandlerContext context) {
@@ -258,7 +279,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         if (source instanceof Pages.Events && reply.isHead()) {
-            answer(context, new Page(Page.OK, "text/event-stream", new byte[0]), reply);
+            answer(context, new Page(Page.OK, HttpEvents.CONTENT_TYPE, new byte[0]), reply);
             return;
         }
         try {
@@ -270,7 +291,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 }
             });
         } catch (RejectedExecutionException tooMany) {
-            answer(context, Page.error(503, "busy", "too many requests wait for an answer; try again later"), reply);
+            reject(context, source, call, reply, Gate.pageOf(call, tooMany));
+        }
+    }
+
+    private void reject(ChannelHandlerContext context, Pages.Source source, Call call, Reply reply, Page error) {
+        if (source instanceof Pages.Events && !reply.isHead()) {
+            events(context, call, reply).end(error);
+        } else {
+            answer(context, error, reply);
         }
     }
 
@@ -281,8 +310,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         } catch (RuntimeException failure) {
             page = CompletableFuture.failedFuture(failure);
         }
-        page.exceptionally(HttpConnection::failed)
-                .thenAccept(made -> context.executor().execute(() -> answer(context, made, reply)));
+        page.exceptionally(HttpConnection::failed).thenAccept(made -> answer(context, made, reply));
     }
 
     private static Page failed(Throwable failure) {
@@ -290,9 +318,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return Page.sentence(500, "the page failed; the node's log says why");
     }
 
+    private HttpEvents events(ChannelHandlerContext context, Call call, Reply reply) {
+        HttpEvents events = new HttpEvents(context, outbox, call, page -> answer(context, page, reply));
+        call.left().thenRun(() -> {
+            events.close();
+            reply.releaseBody().run();
+        });
+        return events;
+    }
+
     private void watch(ChannelHandlerContext context, Pages.Events source, Call call, Reply reply) {
-        HttpEvents events = new HttpEvents(context, port.limits(), call.lastEventId(), page -> context.executor()
-                .execute(() -> answer(context, page, reply)));
+        HttpEvents events = events(context, call, reply);
         CompletableFuture<AutoCloseable> watch;
         try {
             watch = source.watch().apply(call, events);
@@ -305,10 +341,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 return;
             }
             events.begin();
-            call.left().thenRun(() -> {
-                events.close();
-                close(begun);
-            });
+            call.left().thenRun(() -> close(begun));
         });
     }
 
@@ -320,19 +353,34 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
+    /** Called on any thread. */
     private void answer(ChannelHandlerContext context, Page page, Reply reply) {
-        if (!context.channel().isActive()) {
-            return;
+        Content body = reply.isHead() ? Content.of("") : page.body();
+        Allowance memory = port.memory().responses();
+        Allowance.Hold hold = memory.charge(body.heapBytes());
+        reply.releaseBody().run();
+        try {
+            context.executor().execute(() -> {
+                left.complete(null);
+                context.write(head(page, reply));
+                outbox.send(body, memory, hold, () -> sent(context, reply));
+            });
+        } catch (RejectedExecutionException closed) {
+            hold.release();
         }
-        FullHttpResponse response = response(page, reply.keepsAlive());
-        if (reply.isHead()) {
-            response = response.replace(Unpooled.EMPTY_BUFFER);
-        }
+    }
+
+    private static HttpResponse head(Page page, Reply reply) {
+        HttpResponse head = Responses.head(page, reply.keepsAlive());
         if (page.status() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
-            response.headers().set(HttpHeaderNames.ALLOW, String.join(", ", reply.methods()));
+            head.headers().set(HttpHeaderNames.ALLOW, String.join(", ", reply.methods()));
         }
-        ChannelFuture written = context.writeAndFlush(response);
-        left.complete(null);
+        return head;
+    }
+
+    /** Takes the next request. Not before, so that a client that does not read has one response at most. */
+    private void sent(ChannelHandlerContext context, Reply reply) {
+        ChannelFuture written = context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         left = new CompletableFuture<>();
         bodies.answered();
         isBusy = false;
@@ -356,52 +404,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    /** The whole response with a page. */
-    static FullHttpResponse response(Page page, boolean keepsAlive) {
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(page.status()),
-                Unpooled.wrappedBuffer(page.content()));
-        HttpHeaders headers = response.headers();
-        headers.set(HttpHeaderNames.CONTENT_TYPE, page.contentType());
-        headers.set(HttpHeaderNames.CONTENT_LENGTH, page.content().length);
-        addCommon(headers);
-        if (page.status() == HttpResponseStatus.UNAUTHORIZED.code()) {
-            // Lets a browser ask for name and password.
-            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Balsa\", charset=\"UTF-8\"");
-        } else if (page.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()) {
-            headers.set(HttpHeaderNames.RETRY_AFTER, "1");
-        }
-        HttpUtil.setKeepAlive(response, keepsAlive);
-        return response;
-    }
-
-    /** The present time as in a header. */
-    static String date() {
-        return DateFormatter.format(Date.from(SystemClock.INSTANCE.timeOfDay()));
-    }
-
-    /** Adds the headers of every answer: its time, and those that keep a browser from using it in another way than it is meant. */
-    static void addCommon(HttpHeaders headers) {
-        headers.set(HttpHeaderNames.DATE, date());
-        headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-        headers.set("X-Content-Type-Options", "nosniff");
-        headers.set("Cross-Origin-Resource-Policy", "same-origin");
-        headers.set(
-                HttpHeaderNames.CONTENT_SECURITY_POLICY,
-                "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none';"
-                        + " form-action 'none'; frame-ancestors 'none'");
-    }
-
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof RequestBodies.NoRoomException
-                || cause.getCause() instanceof RequestBodies.NoRoomException) {
-            context.writeAndFlush(response(
-                            Page.error(503, "busy", "too many large requests are under way; try again later"), false))
-                    .addListener(ChannelFutureListener.CLOSE);
-            return;
-        }
         LOG.debug("closing an HTTP connection", cause);
         context.close();
     }

@@ -1,125 +1,281 @@
 package io.balsa.server.http;
 
 import io.balsa.server.json.JsonWriter;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One stream of server-sent events. It begins with the first event or heartbeat. So a watch that fails at once is answered with a status
  * code. Thread-safe.
+ *
+ * <p>An {@code EventSource} gives up for good at any status but 200, and reconnects when a stream ends (HTML Standard, 9.2.2 and 9.2.3). So
+ * for a client that accepts {@code text/event-stream}, a transient failure is a stream that ends.
  */
 // The connection notices a write that fails.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class HttpEvents {
+final class HttpEvents implements EventStream {
+    static final String CONTENT_TYPE = "text/event-stream";
+
     /** A watch that is refused fails before this. */
     private static final long FIRST_HEARTBEAT_MILLIS = 200;
 
-    private final ChannelHandlerContext context;
-    private final PortLimits limits;
-    private final Optional<String> lastEventId;
-    private final Consumer<Page> notBegun;
-    // Guarded by this.
-    private boolean isBegun;
-    private boolean isOver;
-    private ScheduledFuture<?> heartbeat;
-    private Runnable check = () -> {};
+    /** The same as {@code Retry-After}. */
+    private static final long RETRY_MILLIS = 1_000;
 
-    /** @param notBegun answers the request with a page instead of a stream */
-    HttpEvents(
-            ChannelHandlerContext context, PortLimits limits, Optional<String> lastEventId, Consumer<Page> notBegun) {
+    /** Memory that was set aside is released after this time, since the change that it was for may be gone. */
+    private static final long CREDIT_MILLIS = 2_000;
+
+    private final ChannelHandlerContext context;
+    private final Outbox outbox;
+    private final Call call;
+    private final Allowance memory;
+    private final Consumer<Page> notBegun;
+
+    private final AtomicLong queuedBytes = new AtomicLong();
+    /** The memory that the watch has reserved or waits for. */
+    private final Set<Allowance.Hold> reserved = ConcurrentHashMap.newKeySet();
+    /** What {@link #whenReady} has set aside, or null. */
+    private final AtomicReference<Allowance.Hold> credit = new AtomicReference<>();
+
+    private volatile boolean isOver;
+    private volatile Runnable check = () -> {};
+
+    // Used on the network thread.
+    private final List<CompletableFuture<Void>> waitingForClient = new ArrayList<>(1);
+    private boolean isBegun;
+    private boolean isWithinEvent;
+    private ScheduledFuture<?> heartbeat;
+
+    /** @param notBegun answers the request with a page instead of a stream, on the network thread */
+    HttpEvents(ChannelHandlerContext context, Outbox outbox, Call call, Consumer<Page> notBegun) {
         this.context = context;
-        this.limits = limits;
-        this.lastEventId = lastEventId;
+        this.outbox = outbox;
+        this.call = call;
+        this.memory = call.memory().events();
         this.notBegun = notBegun;
     }
 
-    Optional<String> lastEventId() {
-        return lastEventId;
+    @Override
+    public Optional<String> lastEventId() {
+        return call.lastEventId();
     }
 
     /** Called when the watch has begun. */
-    synchronized void begin() {
-        if (!isOver) {
-            heartbeat = context.executor()
-                    .scheduleAtFixedRate(
-                            this::beat,
-                            Math.min(FIRST_HEARTBEAT_MILLIS, limits.heartbeat().toMillis()),
-                            limits.heartbeat().toMillis(),
-                            TimeUnit.MILLISECONDS);
-        }
+    void begin() {
+        long intervalMillis = call.limits().heartbeat().toMillis();
+        onNetwork(() -> {
+            if (!isOver) {
+                heartbeat = context.executor()
+                        .scheduleAtFixedRate(
+                                this::beat,
+                                Math.min(FIRST_HEARTBEAT_MILLIS, intervalMillis),
+                                intervalMillis,
+                                TimeUnit.MILLISECONDS);
+            }
+        });
     }
 
     /** Runs a check with each heartbeat, on the network thread. */
-    synchronized void checkWithHeartbeats(Runnable newCheck) {
+    void checkWithHeartbeats(Runnable newCheck) {
         check = newCheck;
     }
 
     private void beat() {
-        Runnable present;
-        synchronized (this) {
-            present = check;
-        }
-        present.run();
+        check.run();
         // What waits to be written shows a proxy that the connection is in use.
-        if (context.channel().isWritable()) {
-            write(":\n\n");
+        if (outbox.isEmpty() && !isWithinEvent) {
+            queue(Content.of(resumedId() + ":\n\n"), false);
         }
     }
 
-    /** Sends an event, and waits until the connection has taken it. Not for the network thread. */
-    void send(String id, String kind, Map<String, ?> data) {
-        Optional<ChannelFuture> written =
-                write("id: " + id + "\nevent: " + kind + "\ndata: " + JsonWriter.write(data) + "\n\n");
-        if (written.isEmpty()) {
-            return;
+    /** By the standard, the first blank line of a stream resets the client's last event id, unless an id comes before it. */
+    private String resumedId() {
+        return isBegun || !call.acceptsEvents()
+                ? ""
+                : lastEventId()
+                        .filter(id -> id.matches("[0-9-]+"))
+                        .map(id -> "id: " + id + "\n")
+                        .orElse("");
+    }
+
+    @Override
+    public Optional<Runnable> admit(long bytes) {
+        Allowance.Hold setAside = credit.getAndSet(null);
+        if (setAside != null && setAside.covers(bytes)) {
+            return Optional.of(() -> release(setAside));
         }
+        if (setAside != null) {
+            release(setAside);
+        }
+        return queuedBytes.get() > Outbox.MODEST_BYTES
+                ? Optional.empty()
+                : memory.tryReserve(bytes).map(this::track).map(hold -> () -> release(hold));
+    }
+
+    @Override
+    public CompletableFuture<Void> whenReady(long bytes) {
+        return reserve(bytes).thenAccept(hold -> {
+            Optional.ofNullable(credit.getAndSet(hold)).ifPresent(this::release);
+            context.executor().schedule(() -> expire(hold), CREDIT_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private void expire(Allowance.Hold hold) {
+        if (credit.compareAndSet(hold, null)) {
+            release(hold);
+        }
+    }
+
+    @Override
+    public <T> T withCapacity(long bytes, Supplier<T> work) {
+        Allowance.Hold hold = reserve(bytes).join();
         try {
-            if (!written.get().await(limits.stall().toMillis())) {
-                context.close();
-            }
-        } catch (InterruptedException e) {
-            context.close();
-            Thread.currentThread().interrupt();
+            return work.get();
+        } finally {
+            release(hold);
         }
     }
 
-    private synchronized Optional<ChannelFuture> write(String text) {
-        if (isOver) {
-            return Optional.empty();
+    /** Waits for the client first, so that a stalled one does not wait for memory while it holds some. */
+    private CompletableFuture<Allowance.Hold> reserve(long bytes) {
+        CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+        if (queuedBytes.get() == 0) {
+            caughtUp.complete(null);
+        } else if (!onNetwork(() -> {
+            waitingForClient.add(caughtUp);
+            notifyIfCaughtUp();
+        })) {
+            caughtUp.cancel(false);
         }
+        return caughtUp.thenCompose(ready -> {
+            Allowance.Hold hold = track(memory.reserve(bytes));
+            if (isOver) {
+                throw new ApiException(503, "unavailable", "the stream is closed");
+            }
+            return hold.granted().thenApply(granted -> hold);
+        });
+    }
+
+    private void notifyIfCaughtUp() {
+        if (outbox.isEmpty() || isOver) {
+            List<CompletableFuture<Void>> waiting = List.copyOf(waitingForClient);
+            waitingForClient.clear();
+            waiting.forEach(caughtUp -> caughtUp.complete(null));
+        }
+    }
+
+    private Allowance.Hold track(Allowance.Hold hold) {
+        reserved.add(hold);
+        if (isOver) {
+            release(hold);
+        }
+        return hold;
+    }
+
+    private void release(Allowance.Hold hold) {
+        reserved.remove(hold);
+        hold.release();
+    }
+
+    @Override
+    public void send(String id, String kind, Map<String, ?> data) {
+        queue(Content.json(start(id, kind), List.of(data), "\n\n"), false);
+    }
+
+    private static String start(String id, String kind) {
+        return "id: " + id + "\nevent: " + kind + "\ndata: ";
+    }
+
+    @Override
+    public PagedEvent sendInPages(String id, String kind, Map<String, ?> fields, String arrayName) {
+        String object = JsonWriter.write(fields);
+        String start = start(id, kind) + object.substring(0, object.length() - 1) + ",\"" + arrayName + "\":[";
+        return new PagedEvent() {
+            private boolean hasPages;
+            private boolean hasItems;
+
+            @Override
+            public void add(List<?> items, boolean isLast) {
+                if (!items.isEmpty() || isLast) {
+                    String before = (hasPages ? "" : start) + (hasItems && !items.isEmpty() ? "," : "");
+                    queue(Content.json(before, items, isLast ? "]}\n\n" : ""), !isLast);
+                    hasPages = true;
+                    hasItems |= !items.isEmpty();
+                }
+            }
+
+            @Override
+            public boolean isBegun() {
+                return hasPages;
+            }
+        };
+    }
+
+    private void queue(Content content, boolean leavesEventOpen) {
+        Allowance.Hold hold = memory.charge(content.heapBytes());
+        queuedBytes.addAndGet(hold.bytes());
+        boolean isQueued = onNetwork(() -> {
+            if (isOver) {
+                hold.release();
+                return;
+            }
+            isWithinEvent = leavesEventOpen;
+            write(content, hold, () -> {
+                queuedBytes.addAndGet(-hold.bytes());
+                notifyIfCaughtUp();
+            });
+        });
+        if (!isQueued) {
+            hold.release();
+        }
+    }
+
+    private void write(Content content, Allowance.Hold hold, Runnable sent) {
         if (!isBegun) {
             isBegun = true;
             context.write(head());
         }
-        return Optional.of(context.writeAndFlush(
-                new DefaultHttpContent(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)))));
+        outbox.send(content, memory, hold, sent);
     }
 
     private static HttpResponse head() {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        HttpConnection.addCommon(head.headers());
+        Responses.addCommon(head.headers());
         head.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
+                .set(HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE)
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED)
                 // Proxies of this kind would collect the events otherwise.
                 .set("X-Accel-Buffering", "no");
         return head;
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        if (!isOver) {
+            end(Gate.pageOf(call, cause));
+        }
     }
 
     /**
@@ -128,29 +284,59 @@ final class HttpEvents {
      * @param error the answer if nothing was sent yet. Otherwise its content is the last event
      */
     void end(Page error) {
-        boolean hadBegun;
-        synchronized (this) {
+        onNetwork(() -> {
             if (isOver) {
                 return;
             }
-            if (isBegun) {
-                write("event: error\ndata: " + new String(error.content(), StandardCharsets.UTF_8).strip() + "\n\n");
-                context.writeAndFlush(new DefaultLastHttpContent()).addListener(ChannelFutureListener.CLOSE);
+            close();
+            String text = new String(error.content(), StandardCharsets.UTF_8).strip();
+            if (isWithinEvent) {
+                outbox.close();
+            } else if (call.acceptsEvents() && error.status() >= HttpResponseStatus.INTERNAL_SERVER_ERROR.code()) {
+                // A comment, since applications close their EventSource at an event of an error.
+                finish(": " + text + "\n" + resumedId() + "retry: " + RETRY_MILLIS + "\n\n");
+            } else if (isBegun) {
+                finish("event: error\ndata: " + text + "\n\n");
+            } else {
+                notBegun.accept(error);
             }
-            // Before another thread can end the stream too, or begin it.
-            hadBegun = close();
-        }
-        if (!hadBegun) {
-            notBegun.accept(error);
-        }
+        });
     }
 
-    /** Sends nothing more. Returns whether the stream had begun. */
-    synchronized boolean close() {
-        isOver = true;
-        if (heartbeat != null) {
-            heartbeat.cancel(false);
+    private void finish(String last) {
+        if (!isBegun) {
+            isBegun = true;
+            HttpResponse head = head();
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            context.write(head);
         }
-        return isBegun;
+        Content content = Content.of(last);
+        write(content, memory.charge(content.heapBytes()), () -> {
+            context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
+            context.executor()
+                    .schedule(() -> context.close(), call.limits().stall().toMillis(), TimeUnit.MILLISECONDS);
+        });
+    }
+
+    /** Takes no more events, and releases what the watch has reserved. */
+    void close() {
+        isOver = true;
+        reserved.forEach(this::release);
+        onNetwork(() -> {
+            if (heartbeat != null) {
+                heartbeat.cancel(false);
+            }
+            notifyIfCaughtUp();
+        });
+    }
+
+    /** Runs a task after all earlier ones. Returns false if the port is closed. */
+    private boolean onNetwork(Runnable task) {
+        try {
+            context.executor().execute(task);
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
     }
 }

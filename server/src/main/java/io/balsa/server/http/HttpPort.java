@@ -2,6 +2,7 @@ package io.balsa.server.http;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.tls.PeerCertificate;
 import io.balsa.raft.tls.TlsContext;
 import io.netty.bootstrap.ServerBootstrap;
@@ -31,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /**
- * Serves {@link Pages} by HTTP. It has threads of its own: one for all connections, and four that make the pages that take time.
+ * Serves {@link Pages} by HTTP. It has threads of its own: one for all connections, and six that make the pages that take time.
  * Its requests delay neither the node nor the clients of the other ports.
  */
 // The handlers of a connection notice when a close fails.
@@ -41,15 +42,23 @@ final class HttpPort implements AutoCloseable {
     private static final int MAX_WAITING_PAGES = 32;
     private static final long CLOSE_SECONDS = 2;
 
+    /** The kernel would take megabytes per connection, and then show the progress of a slow reader only in steps of that size. */
+    private static final int SEND_BUFFER_BYTES = 128 << 10;
+
     private final Pages pages;
     private final PortLimits limits;
     private final Optional<TlsContext> tls;
     private final Connections places;
-    private final RequestBodies.Room bodyRoom;
     private final EventLoopGroup network;
     private final ThreadPoolExecutor makers;
     /** Apart from the others, since without a leader each page waits for its timeout. */
     private final ThreadPoolExecutor waiters = threads("balsa-http-waiting-pages", MAX_WAITING_PAGES);
+
+    /** Apart from the others, so that operators do not wait behind lists. */
+    private final ThreadPoolExecutor essentialWaiters = threads("balsa-http-essential-pages", MAX_WAITING_PAGES);
+
+    /** The port opens before its node, and has a budget of its own until then. */
+    private volatile PortMemory memory = PortMemory.of(MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES));
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> ports = new ArrayList<>();
@@ -58,10 +67,9 @@ final class HttpPort implements AutoCloseable {
         this.pages = pages;
         this.limits = limits;
         this.tls = tls;
-        places = new Connections(limits.connections());
-        bodyRoom = new RequestBodies.Room(limits.bodyBytes());
+        places = new Connections(limits.connections(), () -> memory.connections());
         // Each connection has one request at a time.
-        makers = threads("balsa-http-pages", limits.connections());
+        makers = threads("balsa-http-pages", limits.connections() + Connections.RESERVED);
         network = new MultiThreadIoEventLoopGroup(1, DaemonThreads.named("balsa-http"), NioIoHandler.newFactory());
     }
 
@@ -104,6 +112,7 @@ final class HttpPort implements AutoCloseable {
                 .group(network)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -145,8 +154,13 @@ final class HttpPort implements AutoCloseable {
         return places;
     }
 
-    RequestBodies.Room bodyRoom() {
-        return bodyRoom;
+    /** Charges new connections and requests to this budget. */
+    void use(MemoryBudget budget) {
+        memory = PortMemory.of(budget);
+    }
+
+    PortMemory memory() {
+        return memory;
     }
 
     /** Makes the pages that take time. Rejects tasks if too many wait. */
@@ -155,8 +169,8 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** Makes the pages that wait for the cluster. Rejects tasks if too many wait. */
-    Executor waiters() {
-        return waiters;
+    Executor waiters(boolean isEssential) {
+        return isEssential ? essentialWaiters : waiters;
     }
 
     private static UncheckedIOException cannotListen(HostAndPort address, Throwable cause) {
@@ -179,6 +193,7 @@ final class HttpPort implements AutoCloseable {
         connections.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         makers.shutdownNow();
         waiters.shutdownNow();
+        essentialWaiters.shutdownNow();
         network.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     }

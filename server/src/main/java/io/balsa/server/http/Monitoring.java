@@ -43,6 +43,8 @@ public final class Monitoring implements AutoCloseable {
         metrics = new MetricsPage(dataDirectory, config.interval());
         pages.addQuick("/livez", probes::live).addQuick("/readyz", probes::ready);
         addFixed("/metrics", metrics::page);
+        pages.markEssential("GET /metrics");
+        api.essential().forEach(pages::markEssential);
         addFixed("/", () -> file("console.html", "text/html; charset=utf-8"));
         addFixed("/console.css", () -> file("console.css", "text/css; charset=utf-8"));
         addFixed("/console.js", () -> file("console.js", "text/javascript; charset=utf-8"));
@@ -148,6 +150,7 @@ public final class Monitoring implements AutoCloseable {
     /** @param users of the node */
     void show(CoordinationNode started, Users users) {
         if (port.isPresent()) {
+            port.get().use(started.memory());
             metrics.show(started);
             probes.show(started);
             node = Optional.of(started);

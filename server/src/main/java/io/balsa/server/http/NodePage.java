@@ -3,6 +3,7 @@ package io.balsa.server.http;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.StateClient;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 
 /** A page about the node and its cluster. */
 @FunctionalInterface
@@ -24,8 +25,13 @@ public interface NodePage {
         return false;
     }
 
-    /** The same page, for which {@link #showsValues} is true. */
-    static NodePage ofValues(NodePage page) {
+    /**
+     * The same page, made when there is memory for it.
+     *
+     * @param bytes the memory that the page can hold
+     * @param showsValues see {@link #showsValues}
+     */
+    static NodePage large(ToLongFunction<ApiRequest> bytes, boolean showsValues, NodePage page) {
         return new NodePage() {
             @Override
             public Page page(CoordinationNode node, StateClient client, ApiRequest request) {
@@ -33,8 +39,13 @@ public interface NodePage {
             }
 
             @Override
+            public CompletableFuture<Page> begin(CoordinationNode node, StateClient client, ApiRequest request) {
+                return request.withCapacity(bytes.applyAsLong(request), () -> page.begin(node, client, request));
+            }
+
+            @Override
             public boolean showsValues() {
-                return true;
+                return showsValues;
             }
         };
     }

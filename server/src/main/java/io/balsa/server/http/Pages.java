@@ -1,5 +1,6 @@
 package io.balsa.server.http;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ final class Pages {
     static final String GET = "GET";
 
     private final Map<String, Map<String, Source>> sources = new LinkedHashMap<>();
+    private final Set<String> essential = new HashSet<>();
 
     /** Answers requests. */
     sealed interface Source {
@@ -40,7 +42,7 @@ final class Pages {
 
     /** Adds a page that is made without waiting. It answers also while the others are busy. */
     Pages addQuick(String path, Supplier<CompletableFuture<Page>> page) {
-        return add(GET, path, new Quick(page));
+        return add(GET, path, new Quick(page)).markEssential(GET + " " + path);
     }
 
     /** Adds a page that takes some time at most, and is the same whatever the request has. */
@@ -65,6 +67,16 @@ final class Pages {
     private Pages add(String method, String path, Source source) {
         sources.computeIfAbsent(path, key -> new LinkedHashMap<>()).put(method, source);
         return this;
+    }
+
+    /** @param route see {@link Api#essential} */
+    Pages markEssential(String route) {
+        essential.add(route);
+        return this;
+    }
+
+    boolean isEssential(String path, String method) {
+        return essential.contains((method.equals("HEAD") ? GET : method) + " " + path);
     }
 
     /** The source for a request; HEAD has the one of GET. */

@@ -39,7 +39,7 @@ final class TlsGreeting extends ChannelInboundHandlerAdapter {
         } else {
             isRefused = true;
             ReferenceCountUtil.release(message);
-            String answer = "HTTP/1.1 400 Bad Request\r\nDate: " + HttpConnection.date()
+            String answer = "HTTP/1.1 400 Bad Request\r\nDate: " + Responses.date()
                     + "\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: " + PLAIN_TEXT.length()
                     + "\r\nConnection: close\r\n\r\n" + PLAIN_TEXT;
             context.writeAndFlush(Unpooled.copiedBuffer(answer, StandardCharsets.US_ASCII))

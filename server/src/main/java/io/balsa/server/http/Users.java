@@ -32,7 +32,8 @@ final class Users implements AutoCloseable {
     /** A changed password or a revoked token may begin new requests for this time. */
     private static final Duration LIFE = Duration.ofSeconds(20);
 
-    private static final int MOST = 200;
+    /** Watches can't take all places, even if each has another user, so renewals and operators find one. */
+    private static final int MOST = Gate.MOST_WAITING + 100;
 
     /** Checks under way of credentials that were not valid before. The others of the {@link #MOST} places are free for known users. */
     private static final int MOST_CHECKS = 100;

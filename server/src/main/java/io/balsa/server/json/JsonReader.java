@@ -32,6 +32,9 @@ public final class JsonReader {
     /** Also a short number can have a very large exponent. */
     private static final int MAX_SCALE = 1_000;
 
+    /** Each takes far more memory than its text. The largest transaction has less than a third of them. */
+    public static final int MAX_TOKENS = 100_000;
+
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
@@ -40,6 +43,8 @@ public final class JsonReader {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_DEPTH)
                     .maxNumberLength(MAX_NUMBER_CHARS)
+                    // Without any limit, the parser does not count.
+                    .maxTokenCount(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
@@ -90,6 +95,10 @@ public final class JsonReader {
     }
 
     private static Object value(JsonParser parser) throws IOException {
+        if (parser.currentTokenCount() > MAX_TOKENS) {
+            throw new IllegalArgumentException(
+                    "the JSON text has more than " + MAX_TOKENS + " names, values and brackets");
+        }
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, Object> fields = new LinkedHashMap<>();

@@ -1,12 +1,38 @@
 package io.balsa.server.json;
 
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.Locale;
 import java.util.Map;
+import java.util.NoSuchElementException;
 
 /** Writes maps, iterables, texts, numbers and booleans as JSON, in one line. */
 public final class JsonWriter {
-    private final StringBuilder json = new StringBuilder();
+    private static final HexFormat HEX = HexFormat.of();
+
+    /** The objects and arrays that are being written, the innermost first. */
+    private final Deque<Open> open = new ArrayDeque<>();
+
+    private StringBuilder json;
+    /** The string that is being written, or null. */
+    private String text;
+
+    private int position;
+
+    private static final class Open {
+        private final Iterator<?> rest;
+        private final boolean isObject;
+        private final String end;
+        private boolean hasItems;
+
+        Open(Iterator<?> rest, boolean isObject, String end) {
+            this.rest = rest;
+            this.isObject = isObject;
+            this.end = end;
+        }
+    }
 
     private JsonWriter() {}
 
@@ -16,49 +42,92 @@ public final class JsonWriter {
      * @param value null, or a map, iterable, number or boolean; anything else is written as its text
      */
     public static String write(Object value) {
-        JsonWriter writer = new JsonWriter();
-        writer.append(value);
-        return writer.json.toString();
+        return chunks("", Collections.singleton(value), "", Integer.MAX_VALUE).next();
     }
 
-    private void append(Object value) {
+    /**
+     * Writes values with commas between them, one chunk per call of {@code next}, so that the whole text is never in memory.
+     *
+     * @param before and {@code after} are written as they are
+     * @param chunkChars the length of all chunks but the last one; a name or an escape may exceed it
+     * @return at least one chunk
+     */
+    public static Iterator<String> chunks(String before, Iterable<?> values, String after, int chunkChars) {
+        JsonWriter writer = new JsonWriter();
+        writer.json = new StringBuilder(before);
+        writer.open.push(new Open(values.iterator(), false, after));
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return !writer.open.isEmpty();
+            }
+
+            @Override
+            public String next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return writer.nextChunk(chunkChars);
+            }
+        };
+    }
+
+    private String nextChunk(int chunkChars) {
+        while (!open.isEmpty() && json.length() < chunkChars) {
+            if (text == null) {
+                appendNext(open.element());
+            } else {
+                appendRestOfText(chunkChars);
+            }
+        }
+        String chunk = json.toString();
+        json = new StringBuilder();
+        return chunk;
+    }
+
+    private void appendNext(Open container) {
+        if (!container.rest.hasNext()) {
+            json.append(open.pop().end);
+            return;
+        }
+        if (container.hasItems) {
+            json.append(',');
+        }
+        container.hasItems = true;
+        Object next = container.rest.next();
+        if (container.isObject) {
+            Map.Entry<?, ?> field = (Map.Entry<?, ?>) next;
+            beginText(field.getKey().toString());
+            appendRestOfText(Integer.MAX_VALUE);
+            json.append(':');
+            next = field.getValue();
+        }
+        begin(next);
+    }
+
+    private void begin(Object value) {
         if (value instanceof Map<?, ?> map) {
-            appendMap(map);
+            json.append('{');
+            open.push(new Open(map.entrySet().iterator(), true, "}"));
         } else if (value instanceof Iterable<?> items) {
-            appendItems(items);
+            json.append('[');
+            open.push(new Open(items.iterator(), false, "]"));
         } else if (value == null || value instanceof Number || value instanceof Boolean) {
             json.append(value);
         } else {
-            appendText(value.toString());
+            beginText(value.toString());
         }
     }
 
-    private void appendMap(Map<?, ?> map) {
-        json.append('{');
-        String separator = "";
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-            json.append(separator);
-            appendText(entry.getKey().toString());
-            json.append(':');
-            append(entry.getValue());
-            separator = ",";
-        }
-        json.append('}');
-    }
-
-    private void appendItems(Iterable<?> items) {
-        json.append('[');
-        for (Iterator<?> each = items.iterator(); each.hasNext(); ) {
-            append(each.next());
-            json.append(each.hasNext() ? "," : "");
-        }
-        json.append(']');
-    }
-
-    private void appendText(String text) {
+    private void beginText(String newText) {
         json.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
+        text = newText;
+        position = 0;
+    }
+
+    private void appendRestOfText(int chunkChars) {
+        for (; position < text.length() && json.length() < chunkChars; position++) {
+            char c = text.charAt(position);
             switch (c) {
                 case '"' -> json.append("\\\"");
                 case '\\' -> json.append("\\\\");
@@ -68,13 +137,16 @@ public final class JsonWriter {
                 default -> appendPlain(c);
             }
         }
-        json.append('"');
+        if (position == text.length()) {
+            json.append('"');
+            text = null;
+        }
     }
 
     private void appendPlain(char c) {
         // A lone half of a surrogate pair can't be encoded in UTF-8; as an escape it can.
         if (Character.isISOControl(c) || Character.isSurrogate(c) || changesItsSurroundings(c)) {
-            json.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+            json.append("\\u").append(HEX.toHexDigits(c));
         } else {
             json.append(c);
         }

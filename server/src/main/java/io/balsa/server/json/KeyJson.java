@@ -149,14 +149,31 @@ public final class KeyJson {
     /** What a watch tells at once. The field {@code event} is {@code list} for all keys, or else {@code changes}. */
     public static Map<String, Object> of(KeyChanges changes) {
         return new JsonObject()
-                .with("event", changes.areAllKeys() ? "list" : "changes")
-                .withIf(changes.areAllKeys(), "reason", name(changes.kind()))
-                .with("revision", changes.revision())
+                .withAll(eventStart(changes.kind(), changes.revision()))
                 .with(
                         "keys",
                         changes.changes().stream()
                                 .map(change -> of(change, changes.areAllKeys()))
                                 .toList());
+    }
+
+    /** The fields of an event of a watch that come before its keys. */
+    public static Map<String, Object> eventStart(KeyChanges.Kind kind, long revision) {
+        boolean isList = kind != KeyChanges.Kind.CHANGES;
+        return new JsonObject()
+                .with("event", isList ? "list" : "changes")
+                .withIf(isList, "reason", name(kind))
+                .with("revision", revision);
+    }
+
+    /** A key with its whole value, as in the list of a watch. */
+    public static Map<String, Object> watched(KeyInfo key) {
+        return new JsonObject()
+                .with("key", key.key())
+                .with("exists", true)
+                .withAll(value(key.value()))
+                .withAll(history(key.revision(), key.createRevision(), key.version()))
+                .withAll(life(key.session(), key.remaining()));
     }
 
     private static Map<String, Object> of(KeyChange change, boolean isListed) {

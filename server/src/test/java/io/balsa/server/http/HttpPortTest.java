@@ -157,56 +157,6 @@ class HttpPortTest {
     }
 
     @Test
-    @Tag("case-87")
-    void largeRequestsTogetherAreLimited() throws IOException {
-        PortLimits limits =
-                new PortLimits(10, 1_000, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
-        Pages pages = new Pages()
-                .add(
-                        "/p",
-                        "PUT",
-                        Inputs.NONE,
-                        call -> CompletableFuture.completedFuture(Page.sentence(200, "" + call.content().length)));
-        try (HttpPort small = open(pages, limits)) {
-            String head = "PUT /p HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: ";
-            for (int round = 0; round < 3; round++) {
-                assertThat(ask(small, head + "900\r\n\r\n" + "x".repeat(900))).endsWith("900\n");
-            }
-            assertThat(ask(small, head + "1100\r\n\r\n" + "x".repeat(1100)))
-                    .startsWith("HTTP/1.1 503 ")
-                    .containsIgnoringCase("retry-after: 1");
-        }
-    }
-
-    @Test
-    @Tag("case-87")
-    void anAnswerMakesNoRoomForTheRequestBehindIt() throws Exception {
-        CountDownLatch secondArrived = new CountDownLatch(1);
-        Pages pages = new Pages()
-                .add("/p", "PUT", Inputs.NONE, call -> CompletableFuture.completedFuture(Page.sentence(200, "done")))
-                .add("/waits", "PUT", Inputs.NONE, call -> {
-                    secondArrived.countDown();
-                    return new CompletableFuture<>();
-                });
-        PortLimits limits =
-                new PortLimits(10, 1_000, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
-        try (HttpPort small = open(pages, limits);
-                Socket both = connect(small)) {
-            String head = " HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
-            send(
-                    both,
-                    "PUT /p" + head + "100\r\n\r\n" + "x".repeat(100) + "PUT /waits" + head + "800\r\n\r\n"
-                            + "x".repeat(800));
-            assertThat(secondArrived.await(1, TimeUnit.MINUTES)).isTrue();
-            String close = "\r\nConnection: close\r\n\r\n";
-            assertThat(ask(small, "PUT /p" + head + "300" + close + "x".repeat(300)))
-                    .startsWith("HTTP/1.1 503 ");
-            assertThat(ask(small, "PUT /p" + head + "200" + close + "x".repeat(200)))
-                    .startsWith("HTTP/1.1 200 ");
-        }
-    }
-
-    @Test
     void aClientThatAsksFirstNeedNotSendALargeRequest() throws IOException {
         String head =
                 "PUT /quick HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nConnection: close\r\nContent-Length: ";
@@ -237,13 +187,15 @@ class HttpPortTest {
         Pages pages = new Pages().addEvents("/events", Inputs.NONE, (call, events) -> {
             CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> {
                 while (ended.getCount() > 0) {
-                    events.send("1", "large", Map.of("data", large));
+                    events.withCapacity(large.length(), () -> {
+                        events.send("1", "large", Map.of("data", large));
+                        return true;
+                    });
                 }
             });
             return CompletableFuture.completedFuture(ended::countDown);
         });
-        PortLimits limits =
-                new PortLimits(10, 1_000, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMillis(100));
+        PortLimits limits = PortLimits.DEFAULT.withStall(Duration.ofMillis(100));
         try (HttpPort strict = open(pages, limits);
                 Socket socket = connect(strict)) {
             send(socket, "GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");

@@ -37,6 +37,9 @@ final class KeyChangesLoop extends WatchLoop implements KeyWatch {
     /** The last list that the listener has got, if there was no change after it. */
     private Optional<ListSummary> told = Optional.empty();
 
+    /** Whether a listener that reads its own lists polls a server of an older version. */
+    private boolean isPauseDue;
+
     /**
      * Each write has a higher revision than all before, and each deletion leaves fewer keys. So two lists with the same summary are equal.
      *
@@ -94,12 +97,27 @@ final class KeyChangesLoop extends WatchLoop implements KeyWatch {
             ask(next, ready -> {});
         } else if (revision > 0) {
             follow();
+        } else if (listener instanceof PacedListener.OfKeys paced) {
+            letList(paced);
         } else if (told.isPresent()) {
             ask(afterPause().thenCompose(paused -> list(range.atRevision(0))), this::tellList);
         } else {
             // A watch that begins after an acknowledged write must have it in the list.
             ask(list(reason == KeyChanges.Kind.FIRST_STATE ? range : range.atRevision(0)), this::tellList);
         }
+    }
+
+    private void letList(PacedListener.OfKeys paced) {
+        if (isPauseDue) {
+            isPauseDue = false;
+            ask(afterPause(), paused -> {});
+            return;
+        }
+        askListener(() -> paced.list(reason), listed -> {
+            revision = listed;
+            reason = KeyChanges.Kind.SERVER_TOO_OLD;
+            isPauseDue = listed == 0;
+        });
     }
 
     @Override
@@ -109,6 +127,7 @@ final class KeyChangesLoop extends WatchLoop implements KeyWatch {
 
     @Override
     void unknownQuery() {
+        isPauseDue = true;
         revision = 0;
     }
 

@@ -71,6 +71,35 @@ final class ServiceParts {
         return new ServiceParts(session, name, consistency, what, filters).begin();
     }
 
+    /** See {@link StateClient#servicePageAsync}. */
+    static CompletableFuture<ServicePage> page(
+            ClientSession session,
+            String name,
+            Optional<ServiceInstance> after,
+            int limit,
+            ReadConsistency consistency) {
+        if (limit <= 0) {
+            throw new IllegalArgumentException("the limit must be positive, not " + limit);
+        }
+        String what = SessionServices.whatDiscover(name);
+        ListServices.Builder part = ListServices.newBuilder().setName(name).setInParts(true);
+        after.ifPresent(last -> part.setAfterName(last.name()).setAfterId(last.id()));
+        return session.read(consistency, query -> query.setListServices(part), what)
+                .thenApply(answer -> {
+                    if (!answer.hasServiceList()) {
+                        throw Wire.unexpected(what, answer.getAnswerCase());
+                    }
+                    io.balsa.statemachine.proto.ServiceList list = answer.getServiceList();
+                    return new ServicePage(
+                            list.getServicesList().stream()
+                                    .limit(limit)
+                                    .map(Wire::registered)
+                                    .toList(),
+                            list.getIndex(),
+                            list.getHasMore() || list.getServicesCount() > limit);
+                });
+    }
+
     private CompletableFuture<ServiceList> begin() {
         services.clear();
         filter = filters.get();

@@ -64,6 +64,10 @@ final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
     }
 
     private void list() {
+        if (listener instanceof PacedListener.OfServices paced) {
+            askListener(paced::list, listed -> index = listed);
+            return;
+        }
         // A watch that begins after an acknowledged registration must have it in the list.
         ask(
                 ServiceParts.list(

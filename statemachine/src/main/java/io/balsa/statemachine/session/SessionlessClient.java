@@ -139,6 +139,12 @@ final class SessionlessClient implements StateClient {
     }
 
     @Override
+    public CompletableFuture<ServicePage> servicePageAsync(
+            String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
+        return session.deliver(ServiceParts.page(session, name, after, limit, consistency));
+    }
+
+    @Override
     public ServiceWatch watchServices(String name, ServiceListener listener) {
         return session.services().watch(name, listener);
     }

@@ -166,6 +166,18 @@ public interface StateClient extends TransactionClient, AutoCloseable {
     /** Like {@link #services}. */
     CompletableFuture<ServiceList> servicesAsync(String name, ReadConsistency consistency);
 
+    /**
+     * Reads one page of {@link #services}, of 3 MiB at most, for a caller that can't hold the whole list.
+     *
+     * @param after the {@linkplain ServicePage#last last instance} of the previous page; empty for the first page
+     * @param limit the maximum number of instances, at least 1
+     */
+    default CompletableFuture<ServicePage> servicePageAsync(
+            String name, Optional<ServiceInstance> after, int limit, ReadConsistency consistency) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this client can't list services in pages"));
+    }
+
     /** Tells a listener the instances of a service, or of {@link Services#ALL}, and then every change, until it is closed. */
     ServiceWatch watchServices(String name, ServiceListener listener);
 

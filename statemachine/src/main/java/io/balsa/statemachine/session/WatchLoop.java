@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,8 @@ abstract class WatchLoop implements Dependents.Dependent {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
+    private static final Optional<Runnable> ADMITTED = Optional.of(() -> {});
+
     private final ClientSession session;
     private final String what;
     private final boolean waitsForRight;
@@ -58,6 +61,9 @@ abstract class WatchLoop implements Dependents.Dependent {
     private volatile RequestException sessionEnd;
     /** The answers that the server pushes; null if it keeps no query. */
     private volatile Pushed following;
+
+    /** The size of a response that a {@link PacedListener} has rejected; otherwise 0. */
+    private volatile int rejectedBytes;
 
     private CompletableFuture<?> asking;
     /** Whether the next query is outdated before it is sent. */
@@ -164,7 +170,7 @@ abstract class WatchLoop implements Dependents.Dependent {
         Pushed pushed = new Pushed(taker);
         following = pushed;
         ask(session.watch(minIndex, query, POLL, what, pushed), last -> {
-            askLeader = last.isEmpty();
+            askLeader = last.isEmpty() && rejectedBytes == 0;
             last.ifPresent(taker);
         });
     }
@@ -209,14 +215,18 @@ abstract class WatchLoop implements Dependents.Dependent {
         @Override
         public boolean test(ClientResponse.Answer answer) {
             synchronized (this) {
-                if (following != this || count >= MOST_WAITING || bytes >= MOST_WAITING_BYTES) {
+                if (following != this || rejectedBytes > 0 || count >= MOST_WAITING || bytes >= MOST_WAITING_BYTES) {
                     return false;
                 }
                 count++;
                 bytes += answer.answer().length;
             }
-            executor.execute(() -> take(answer));
-            return true;
+            Optional<Runnable> admitted = admit(answer.answer().length);
+            admitted.ifPresent(release -> executor.execute(() -> {
+                take(answer);
+                release.run();
+            }));
+            return admitted.isPresent();
         }
 
         private void take(ClientResponse.Answer answer) {
@@ -247,6 +257,31 @@ abstract class WatchLoop implements Dependents.Dependent {
         }
     }
 
+    /** See {@link PacedListener#admit}. */
+    private Optional<Runnable> admit(int bytes) {
+        Optional<Runnable> admitted =
+                bytes > 0 && listener instanceof PacedListener paced ? paced.admit(bytes) : ADMITTED;
+        if (admitted.isEmpty()) {
+            rejectedBytes = bytes;
+        }
+        return admitted;
+    }
+
+    private static int sizeOf(Object value) {
+        if (value instanceof Optional<?> optional) {
+            return optional.map(WatchLoop::sizeOf).orElse(0);
+        }
+        return value instanceof Answer answer ? answer.getSerializedSize() : 0;
+    }
+
+    /**
+     * Lets a {@link PacedListener} read a list on this thread, in place of a query. The leader is asked for its index first: a watch that
+     * begins after an acknowledged write must have it in the list, and the listener should hold no memory while there is no leader.
+     */
+    final void askListener(LongSupplier list, Consumer<Long> taker) {
+        ask(session.checkHistory(what).thenApplyAsync(index -> list.getAsLong(), executor), taker);
+    }
+
     /** Whether the next step begins with the whole state again. */
     private boolean beginsAnew() {
         return history != session.history();
@@ -264,7 +299,13 @@ abstract class WatchLoop implements Dependents.Dependent {
                     beginAnew();
                 }
                 prepare();
-                askNext();
+                int rejected = rejectedBytes;
+                if (rejected > 0 && listener instanceof PacedListener paced) {
+                    rejectedBytes = 0;
+                    ask(paced.whenReady(rejected), ready -> {});
+                } else {
+                    askNext();
+                }
             } else {
                 end(sessionEnd);
             }
@@ -309,7 +350,13 @@ abstract class WatchLoop implements Dependents.Dependent {
         if (isStale || !goesOn()) {
             answer.cancel(false);
         }
-        answer.whenComplete((value, failure) -> executor.execute(() -> answered(value, failure, startNanos, taker)));
+        answer.whenComplete((value, failure) -> admit(listener instanceof PacedListener ? sizeOf(value) : 0)
+                .ifPresentOrElse(
+                        release -> executor.execute(() -> {
+                            answered(value, failure, startNanos, taker);
+                            release.run();
+                        }),
+                        () -> executor.execute(() -> answered(null, null, startNanos, dropped -> {}))));
     }
 
     private <T> void answered(T value, Throwable failure, long startNanos, Consumer<T> taker) {
@@ -369,7 +416,12 @@ abstract class WatchLoop implements Dependents.Dependent {
             fail(e);
             return;
         }
-        step();
+        if (listener instanceof PacedListener) {
+            // The response is released first, since the next step may wait for its capacity.
+            executor.execute(this::step);
+        } else {
+            step();
+        }
     }
 
     /** Sends the query again. If it failed at once, a pause comes first. */

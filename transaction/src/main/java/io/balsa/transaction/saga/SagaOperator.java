@@ -9,6 +9,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Shows the sagas of all applications, and decides about those that wait for a human. For tools; an application has {@link Sagas}.
@@ -42,16 +43,36 @@ public final class SagaOperator {
 
     /** Like {@link #list}. */
     public CompletableFuture<List<SagaInfo>> listAsync(String name, boolean withEnded, int most) {
+        return listAsync(name, withEnded, most, UnaryOperator.identity());
+    }
+
+    /** Like {@link #listAsync}, but {@link SagaInfo#input} and {@link SagaInfo#data} are empty, so that the list takes little memory. */
+    public CompletableFuture<List<SagaInfo>> listWithoutDataAsync(String name, boolean withEnded, int most) {
+        return listAsync(name, withEnded, most, record -> record.toBuilder()
+                .clearInput()
+                .clearData()
+                .build());
+    }
+
+    /** Reads one definition after the other, and keeps only the first sagas, so that its memory does not grow with the definitions. */
+    private CompletableFuture<List<SagaInfo>> listAsync(
+            String name, boolean withEnded, int most, UnaryOperator<SagaRecord> kept) {
         CompletableFuture<List<String>> names =
                 name.isEmpty() ? store.definitions() : CompletableFuture.completedFuture(List.of(name));
-        return names.thenCompose(found -> SagaStore.together(
-                        found, saga -> withEnded ? store.recordsOfAll(saga, most) : store.recordsOfOpen(saga, most)))
-                .thenApply(records -> records.stream()
-                        .flatMap(List::stream)
-                        .map(SagaInfo::new)
-                        .sorted(WAITING_FIRST)
-                        .limit(most)
-                        .toList());
+        return names.thenCompose(found -> {
+            CompletableFuture<List<SagaInfo>> first = CompletableFuture.completedFuture(List.of());
+            for (String saga : found) {
+                first = first.thenCompose(before -> (withEnded
+                                ? store.recordsOfAll(saga, most, kept)
+                                : store.recordsOfOpen(saga, most, kept))
+                        .thenApply(records -> Stream.concat(
+                                        before.stream(), records.stream().map(SagaInfo::new))
+                                .sorted(WAITING_FIRST)
+                                .limit(most)
+                                .toList()));
+            }
+            return first;
+        });
     }
 
     /** Reads a saga; empty if there is none with this id, or not any more. */

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /** The records of sagas in the cluster. A record and the key beside it change in one transaction. */
 final class SagaStore {
     private static final Logger LOG = LoggerFactory.getLogger(SagaStore.class);
+
+    /** A list reads this many records at a time. With the largest input and data they take 2 MiB. */
+    private static final int RECORDS_AT_ONCE = 16;
 
     /** After each character that a name may have. */
     private static final String LAST = "\udbff\udfff";
@@ -181,17 +185,37 @@ final class SagaStore {
                 .toList());
     }
 
-    /** The first records of a definition, in the order of their ids. */
-    CompletableFuture<List<SagaRecord>> records(String saga, int most) {
-        return keyValues
-                .listAsync(KeyRange.of(SagaKeys.records(saga)).withValues().first(most), ReadConsistency.LINEARIZABLE)
-                .thenApply(keys -> keys.stream()
-                        .flatMap(key -> decode(key.key(), key.value()).stream())
-                        .toList());
+    /** Adds the first records of a range, in the order of their ids. */
+    private CompletableFuture<List<SagaRecord>> records(
+            KeyRange range, int most, UnaryOperator<SagaRecord> kept, List<SagaRecord> found) {
+        return page(range.withValues().first(Math.min(most, RECORDS_AT_ONCE))).thenCompose(page -> {
+            page.keys().forEach(key -> decode(key.key(), key.value()).map(kept).ifPresent(found::add));
+            int missing = most - page.keys().size();
+            return page.more() && missing > 0
+                    ? records(range.after(page).atRevision(0), missing, kept, found)
+                    : CompletableFuture.completedFuture(found);
+        });
     }
 
-    /** The first records of those that wait for a human, and then of those that are under way. */
-    CompletableFuture<List<SagaRecord>> recordsOfOpen(String saga, int most) {
+    /** Adds the records with these ids. Some may have been deleted meanwhile. */
+    private CompletableFuture<List<SagaRecord>> records(
+            String saga, List<String> ids, int from, UnaryOperator<SagaRecord> kept, List<SagaRecord> found) {
+        if (from == ids.size()) {
+            return CompletableFuture.completedFuture(found);
+        }
+        int to = Math.min(ids.size(), from + RECORDS_AT_ONCE);
+        return together(ids.subList(from, to), id -> read(saga, id)).thenCompose(batch -> {
+            batch.forEach(stored -> stored.map(Stored::record).map(kept).ifPresent(found::add));
+            return records(saga, ids, to, kept, found);
+        });
+    }
+
+    /**
+     * The first records of those that wait for a human, and then of those that are under way.
+     *
+     * @param kept gives what is kept of a record
+     */
+    CompletableFuture<List<SagaRecord>> recordsOfOpen(String saga, int most, UnaryOperator<SagaRecord> kept) {
         return restsOf(SagaKeys.waiting(saga), "", most)
                 .thenCombine(restsOf(SagaKeys.running(saga), "", most), (waiting, running) -> Stream.concat(
                                 waiting.stream(),
@@ -199,22 +223,19 @@ final class SagaStore {
                         .distinct()
                         .limit(most)
                         .toList())
-                .thenCompose(ids -> together(ids, id -> read(saga, id)))
-                // Some may have been deleted meanwhile.
-                .thenApply(found -> found.stream()
-                        .flatMap(Optional::stream)
-                        .map(Stored::record)
-                        .toList());
+                .thenCompose(ids -> records(saga, ids, 0, kept, new ArrayList<>()));
     }
 
     /** The same, and then the first of all records. */
-    CompletableFuture<List<SagaRecord>> recordsOfAll(String saga, int most) {
-        return recordsOfOpen(saga, most).thenCombine(records(saga, most), (open, all) -> {
-            Map<String, SagaRecord> byId = new LinkedHashMap<>();
-            open.forEach(record -> byId.put(record.getId(), record));
-            all.forEach(record -> byId.putIfAbsent(record.getId(), record));
-            return List.copyOf(byId.values());
-        });
+    CompletableFuture<List<SagaRecord>> recordsOfAll(String saga, int most, UnaryOperator<SagaRecord> kept) {
+        return recordsOfOpen(saga, most, kept)
+                .thenCompose(open -> records(KeyRange.of(SagaKeys.records(saga)), most, kept, new ArrayList<>())
+                        .thenApply(all -> {
+                            Map<String, SagaRecord> byId = new LinkedHashMap<>();
+                            open.forEach(record -> byId.put(record.getId(), record));
+                            all.forEach(record -> byId.putIfAbsent(record.getId(), record));
+                            return List.copyOf(byId.values());
+                        }));
     }
 
     /** Begins the requests for all items, and waits for all answers. */

@@ -8,19 +8,25 @@ import io.balsa.server.http.Api;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.ApiRequest;
 import io.balsa.server.http.Inputs;
+import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.LockJson;
 import io.balsa.server.json.MemberJson;
 import io.balsa.server.json.ServiceJson;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.RegisteredService;
+import io.balsa.statemachine.session.ServicePage;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.StateClient;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -31,32 +37,52 @@ public final class HttpApi {
     /** The largest number of locks, holders, waiters or instances in one answer. */
     static final int MOST = 100;
 
+    /** What a request reserves whose response can have a value of any size. Only a few threads hold further copies of it. */
+    static final long VALUE_MEMORY_BYTES = StateLimit.VALUE_BYTES.value();
+
+    /** What a list of locks, instances or sagas reserves. Its response is charged with its real size. */
+    static final long LIST_MEMORY_BYTES = 2 << 20;
+
+    /** What keeps a lease or a registration, what gives one up, and what operators need. */
+    private static final Set<String> ESSENTIAL = Set.of(
+            "PUT /v1/lock",
+            "DELETE /v1/lock",
+            "PUT /v1/service",
+            "DELETE /v1/service",
+            "POST /v1/saga",
+            "GET /v1/status",
+            "GET /v1/members",
+            "GET /v1/health",
+            "GET /v1/leaders");
+
     private static final List<Route> PAGES = List.of(
             page("/v1/status", Inputs.NONE, (node, client, request) -> status(node)),
             page("/v1/members", Inputs.NONE, (node, client, request) -> MembersPage.of(node, client)),
             new Api.Shown("/v1/health", Inputs.NONE.optional("survives", "report"), new HealthPage()),
-            page(
+            list(
                     "/v1/locks",
                     Inputs.NONE.optionalOrEmpty("prefix"),
                     (node, client, request) -> locks(client, request.parameter("prefix", ""))),
-            page("/v1/lock", Inputs.of("name"), (node, client, request) -> lock(client, request.parameter("name"))),
-            page(
+            list("/v1/lock", Inputs.of("name"), (node, client, request) -> lock(client, request.parameter("name"))),
+            list(
                     "/v1/services",
                     Inputs.NONE.optional("name"),
                     (node, client, request) -> services(client, request.parameter("name", Services.ALL))),
             page("/v1/leaders", Inputs.NONE, (node, client, request) -> LeadersPage.of(node)));
 
-    public static final Api API = new Api(Stream.of(
-                    PAGES,
-                    HttpKeys.ROUTES,
-                    HttpValues.ROUTES,
-                    HttpTransactions.ROUTES,
-                    HttpLocks.ROUTES,
-                    HttpServices.ROUTES,
-                    HttpWatches.ROUTES,
-                    HttpSagas.ROUTES)
-            .flatMap(List::stream)
-            .toList());
+    public static final Api API = new Api(
+            Stream.of(
+                            PAGES,
+                            HttpKeys.ROUTES,
+                            HttpValues.ROUTES,
+                            HttpTransactions.ROUTES,
+                            HttpLocks.ROUTES,
+                            HttpServices.ROUTES,
+                            HttpWatches.ROUTES,
+                            HttpSagas.ROUTES)
+                    .flatMap(List::stream)
+                    .toList(),
+            ESSENTIAL);
 
     private HttpApi() {}
 
@@ -67,6 +93,11 @@ public final class HttpApi {
 
     private static Route page(String path, Inputs inputs, Content content) {
         return new Api.Shown(path, inputs, (node, client, request) -> Page.json(content.of(node, client, request)));
+    }
+
+    private static Route list(String path, Inputs inputs, Content content) {
+        NodePage page = (node, client, request) -> Page.json(content.of(node, client, request));
+        return new Api.Shown(path, inputs, NodePage.large(request -> LIST_MEMORY_BYTES, false, page));
     }
 
     private static Map<String, Object> status(CoordinationNode node) {
@@ -105,11 +136,18 @@ public final class HttpApi {
 
     /** From the state of this node, so that it also answers without a leader. */
     private static Map<String, Object> services(StateClient client, String name) {
-        List<RegisteredService> services =
-                client.services(name, ReadConsistency.LOCAL).services();
+        ServicePage page = client.servicePageAsync(name, Optional.empty(), MOST, ReadConsistency.LOCAL)
+                .join();
+        List<RegisteredService> services = new ArrayList<>(page.services());
+        while (page.more() && services.size() < MOST) {
+            page = client.servicePageAsync(
+                            name, Optional.of(page.last()), MOST - services.size(), ReadConsistency.LOCAL)
+                    .join();
+            services.addAll(page.services());
+        }
         return new JsonObject()
-                .with("services", first(services).stream().map(ServiceJson::of).toList())
-                .with("more", services.size() > MOST);
+                .with("services", services.stream().map(ServiceJson::of).toList())
+                .with("more", page.more());
     }
 
     private static <T> List<T> first(List<T> all) {

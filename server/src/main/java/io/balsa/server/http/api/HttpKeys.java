@@ -10,6 +10,7 @@ import io.balsa.server.http.Inputs;
 import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
 import io.balsa.server.json.KeyJson;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.StateClient;
 import java.util.List;
@@ -31,7 +32,7 @@ final class HttpKeys {
                     Inputs.NONE
                             .optionalOrEmpty("prefix", "after")
                             .optional("from", "before", "limit", "valueBytes", "revision", "consistency"),
-                    NodePage.ofValues((node, client, request) -> list(client, request))),
+                    NodePage.large(HttpKeys::memoryOf, true, (node, client, request) -> list(client, request))),
             new Served("DELETE", KEYS, false, Inputs.of("prefix"), HttpKeys::delete),
             new Served(
                     "GET",
@@ -40,7 +41,27 @@ final class HttpKeys {
                     Inputs.NONE.optionalOrEmpty("prefix").optional("consistency"),
                     HttpKeys::count));
 
+    /** The heap of a listed key with the longest name, without its value. */
+    private static final int KEY_MEMORY_BYTES = 1_200;
+
     private HttpKeys() {}
+
+    /** The memory that a page can take while it is read: its values are held encoded, decoded and as strings. */
+    static long memoryOf(long keys, long valueBytes) {
+        return keys * KEY_MEMORY_BYTES + 3 * Math.min(keys * valueBytes, StateLimit.ANSWER_BYTES.value());
+    }
+
+    private static long memoryOf(ApiRequest request) {
+        return memoryOf(limit(request), valueBytes(request));
+    }
+
+    private static int limit(ApiRequest request) {
+        return (int) Math.min(MOST, request.number("limit", HttpApi.MOST));
+    }
+
+    private static int valueBytes(ApiRequest request) {
+        return (int) Math.min(Integer.MAX_VALUE, request.number("valueBytes", VALUE_BYTES));
+    }
 
     /**
      * Reads keys from the state of this node, unless the client wants another consistency. So the page costs the other nodes nothing, and also
@@ -48,10 +69,10 @@ final class HttpKeys {
      */
     private static Page list(StateClient client, ApiRequest request) {
         long revision = request.number("revision", 0);
-        int valueBytes = (int) Math.min(Integer.MAX_VALUE, request.number("valueBytes", VALUE_BYTES));
+        int valueBytes = valueBytes(request);
         KeyRange range = range(request)
                 .after(request.parameter("after", ""))
-                .first((int) Math.min(MOST, request.number("limit", HttpApi.MOST)))
+                .first(limit(request))
                 .atRevision(revision);
         // This node may not have reached a revision that another one has shown.
         ReadConsistency consistency =

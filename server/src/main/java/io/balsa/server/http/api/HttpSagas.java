@@ -7,6 +7,7 @@ import io.balsa.server.http.ApiException;
 import io.balsa.server.http.ApiRequest;
 import io.balsa.server.http.Inputs;
 import io.balsa.server.http.Page;
+import io.balsa.server.http.Resource;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.SagaJson;
 import io.balsa.statemachine.session.StateClient;
@@ -28,11 +29,25 @@ final class HttpSagas {
                     "/v1/sagas",
                     false,
                     Inputs.NONE.optionalOrEmpty("name").optional("all"),
-                    HttpSagas::list),
-            new Served("GET", SAGA, false, Inputs.of("name", "id"), HttpSagas::show),
-            new Served("POST", SAGA, false, Inputs.of("name", "id").withBody("decision"), HttpSagas::decide));
+                    withCapacity(HttpApi.LIST_MEMORY_BYTES, HttpSagas::list)),
+            new Served(
+                    "GET",
+                    SAGA,
+                    false,
+                    Inputs.of("name", "id"),
+                    withCapacity(HttpApi.VALUE_MEMORY_BYTES, HttpSagas::show)),
+            new Served(
+                    "POST",
+                    SAGA,
+                    false,
+                    Inputs.of("name", "id").withBody("decision"),
+                    withCapacity(HttpApi.VALUE_MEMORY_BYTES, HttpSagas::decide)));
 
     private HttpSagas() {}
+
+    private static Resource withCapacity(long bytes, Resource resource) {
+        return (client, request) -> request.withCapacity(bytes, () -> resource.answer(client, request));
+    }
 
     private static CompletableFuture<Page> list(StateClient client, ApiRequest request) {
         String all = request.parameter("all", "false");
@@ -40,7 +55,7 @@ final class HttpSagas {
             throw ApiException.invalid("the parameter 'all' must be true or false, not '" + all + "'");
         }
         return new SagaOperator(client)
-                .listAsync(request.parameter("name", ""), all.equals("true"), HttpApi.MOST + 1)
+                .listWithoutDataAsync(request.parameter("name", ""), all.equals("true"), HttpApi.MOST + 1)
                 .thenApply(sagas -> {
                     return Page.json(new JsonObject()
                             .with(

@@ -46,7 +46,7 @@ final class HttpValues {
         String key = request.parameter("name");
         long revision = request.number("revision", 0);
         ReadConsistency consistency = consistency(request, ReadConsistency.LINEARIZABLE);
-        return (revision == 0
+        return request.withCapacity(HttpApi.VALUE_MEMORY_BYTES, () -> (revision == 0
                         ? client.keyValues().getAsync(key, consistency)
                         : client.keyValues().getAtAsync(key, revision))
                 .thenApply(found -> {
@@ -54,7 +54,7 @@ final class HttpValues {
                         throw new ApiException(404, "not_found", "'" + key + "' has no value", KeyJson.of(key, found));
                     }
                     return Page.json(KeyJson.of(key, found));
-                });
+                }));
     }
 
     /** How new an answer must be. */
@@ -79,10 +79,13 @@ final class HttpValues {
             if (revision.isPresent()) {
                 throw ApiException.invalid("expectAbsent and expectRevision exclude each other");
             }
-            return compareAndSet(client, key, Expected.absent(), value, lifetime);
+            return request.withCapacity(
+                    HttpApi.VALUE_MEMORY_BYTES, () -> compareAndSet(client, key, Expected.absent(), value, lifetime));
         }
         if (revision.isPresent()) {
-            return compareAndSet(client, key, Expected.revision(revision.get()), value, lifetime);
+            Expected expected = Expected.revision(revision.get());
+            return request.withCapacity(
+                    HttpApi.VALUE_MEMORY_BYTES, () -> compareAndSet(client, key, expected, value, lifetime));
         }
         KeyValues values = client.keyValues();
         return lifetime.map(life -> values.putAsync(key, value, life))

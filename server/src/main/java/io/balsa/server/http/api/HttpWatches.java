@@ -1,7 +1,6 @@
 package io.balsa.server.http.api;
 
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.http.Api.Route;
 import io.balsa.server.http.Api.Watched;
 import io.balsa.server.http.ApiException;
@@ -14,20 +13,16 @@ import io.balsa.server.json.LockJson;
 import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyChanges;
-import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyListener;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
-import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockListener;
+import io.balsa.statemachine.session.PacedListener;
 import io.balsa.statemachine.session.ServiceEvent;
-import io.balsa.statemachine.session.ServiceList;
-import io.balsa.statemachine.session.ServiceListener;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.StateClient;
-import io.balsa.statemachine.session.WatchListener;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,9 +33,6 @@ import java.util.concurrent.CompletableFuture;
 final class HttpWatches {
     /** {@link EventStream#lastEventId} has it. */
     private static final String LAST_EVENT_ID = "lastEventId";
-
-    private static final int MOST_KEYS = 10_000;
-    private static final long MOST_VALUE_BYTES = 16L << 20;
 
     static final List<Route> ROUTES = List.of(
             new Watched("/v1/watch/key", Inputs.of("name").optional(LAST_EVENT_ID), HttpWatches::key),
@@ -54,7 +46,7 @@ final class HttpWatches {
     private HttpWatches() {}
 
     /** Sends the events of a watch. The stream ends with the watch, also if its user has no right to read. */
-    private abstract static class Sender implements WatchListener {
+    private abstract static class Sender implements PacedListener {
         final EventStream stream;
 
         Sender(EventStream events) {
@@ -64,6 +56,22 @@ final class HttpWatches {
         @Override
         public boolean waitsForRight() {
             return false;
+        }
+
+        @Override
+        public Optional<Runnable> admit(int bytes) {
+            return stream.admit(memoryOf(bytes));
+        }
+
+        /** More changes may come before the watch asks again. */
+        @Override
+        public CompletableFuture<Void> whenReady(int bytes) {
+            return stream.whenReady(memoryOf(bytes + bytes / 4));
+        }
+
+        /** A response is held encoded, decoded and as JSON values. Many small changes take more than their bytes, but their number is limited. */
+        private static long memoryOf(long responseBytes) {
+            return 3 * responseBytes + Math.min(16 * responseBytes, 1 << 20);
         }
 
         @Override
@@ -97,46 +105,27 @@ final class HttpWatches {
         KeyRange prefix = KeyRange.of(request.parameter("prefix", ""));
         KeyRange keys = request.isTrue("previous") ? prefix.withPrevious() : prefix;
         KeyValues values = client.keyValues();
-        class Changes extends Sender implements KeyChangeListener {
+        class Changes extends Sender implements PacedListener.OfKeys {
+            private final KeyListing listing = new KeyListing(values, prefix, events);
+
             Changes() {
                 super(events);
             }
 
             @Override
+            public long list(KeyChanges.Kind reason) {
+                return listing.send(reason);
+            }
+
+            @Override
             public void onChanges(KeyChanges changes) {
-                Map<String, Object> json = KeyJson.of(changes);
-                events.send(Long.toString(changes.revision()), (String) json.get("event"), json);
+                listing.changed();
+                events.send(Long.toString(changes.revision()), "changes", KeyJson.of(changes));
             }
         }
         KeyChangeListener listener = new Changes();
         Optional<Long> last = events.lastEventId().map(HttpWatches::revision);
-        CompletableFuture<KeyWatch> watch = requireRoom(values, prefix)
-                .thenApply(fits ->
-                        last.isPresent() ? values.watchFrom(keys, last.get(), listener) : values.watch(keys, listener));
-        CompletableFuture<Void> unused = watch.handle((begun, failure) -> {
-            if (failure != null) {
-                events.fail(failure);
-            }
-            return null;
-        });
-        return () -> {
-            CompletableFuture<Void> unusedEnd = watch.thenAccept(KeyWatch::close);
-        };
-    }
-
-    /** Fails if the list with which a watch begins could take too much of the node's memory. */
-    private static CompletableFuture<Void> requireRoom(KeyValues values, KeyRange keys) {
-        return values.listAsync(keys.first(MOST_KEYS + 1), ReadConsistency.LOCAL)
-                .thenAccept(found -> {
-                    if (found.size() > MOST_KEYS
-                            || found.stream().mapToLong(KeyInfo::size).sum() > MOST_VALUE_BYTES) {
-                        throw new ApiException(
-                                413,
-                                "too_large",
-                                "a watch over HTTP begins with " + MOST_KEYS + " keys and " + (MOST_VALUE_BYTES >> 20)
-                                        + " MiB of values at most; watch a longer prefix");
-                    }
-                });
+        return last.isPresent() ? values.watchFrom(keys, last.get(), listener) : values.watch(keys, listener);
     }
 
     private static long revision(String id) {
@@ -176,7 +165,7 @@ final class HttpWatches {
     private static AutoCloseable services(StateClient client, ApiRequest request, EventStream events) {
         String name = request.parameter("name", Services.ALL);
         Optional<Place> last = events.lastEventId().map(Place::parse);
-        ServiceEvents listener = new ServiceEvents(events, last);
+        ServiceEvents listener = new ServiceEvents(client, name, events, last);
         return last.isPresent()
                 ? client.watchServicesFrom(name, last.get().index() - 1, listener)
                 : client.watchServices(name, listener);
@@ -189,6 +178,11 @@ final class HttpWatches {
      * @param count the number of its events that the client has seen
      */
     private record Place(long index, long count) {
+        /** A list has the effect of all events of its index. */
+        static Place afterList(long index) {
+            return new Place(index + 1, 0);
+        }
+
         static Place parse(String id) {
             String[] parts = id.split("-", -1);
             try {
@@ -211,25 +205,26 @@ final class HttpWatches {
     }
 
     /** Numbers the events, and leaves out those that the client has seen. */
-    private static final class ServiceEvents extends Sender implements ServiceListener {
+    private static final class ServiceEvents extends Sender implements PacedListener.OfServices {
+        private final StateClient client;
+        private final String name;
         private final Place seen;
         private Place place = new Place(0, 0);
 
-        ServiceEvents(EventStream events, Optional<Place> seen) {
+        ServiceEvents(StateClient client, String name, EventStream events, Optional<Place> seen) {
             super(events);
+            this.client = client;
+            this.name = name;
             this.seen = seen.orElse(place);
         }
 
         @Override
-        public void onList(ServiceList list) {
-            Map<String, Object> json = new JsonObject()
-                    .with("index", list.index())
-                    .with(
-                            "services",
-                            list.services().stream().map(ServiceJson::of).toList());
-            // The list has the effect of all events of its index.
-            place = new Place(list.index() + 1, 0);
-            stream.send(place.toString(), "list", json);
+        public long list() {
+            long index = new ServiceListing(client, name, stream, listed -> Place.afterList(listed)
+                            .toString())
+                    .send();
+            place = Place.afterList(index);
+            return index;
         }
 
         @Override

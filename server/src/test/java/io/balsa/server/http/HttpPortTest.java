@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryShare;
+import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Transcript;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -153,6 +157,61 @@ class HttpPortTest {
                 assertThat(read(probe)).endsWith("quick\n");
             }
             assertThat(read(idle)).endsWith("quick\n");
+        }
+    }
+
+    @Test
+    @Tag("case-87")
+    void largeRequestsTogetherAreLimited() throws IOException {
+        Pages pages = new Pages()
+                .add(
+                        "/p",
+                        "PUT",
+                        Inputs.NONE,
+                        call -> CompletableFuture.completedFuture(Page.sentence(200, "" + call.content().length)));
+        try (HttpPort small = open(pages, PortLimits.DEFAULT.withCapacityWait(Duration.ofMillis(1)))) {
+            Allowance.Hold others =
+                    small.memory().requests().charge(small.memory().requests().limitBytes() * 2);
+            String head = "PUT /p HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
+            String large = head + "Content-Length: 20000\r\n\r\n" + "x".repeat(20_000);
+            String chunked = head + "Transfer-Encoding: chunked\r\n\r\n4e20\r\n" + "x".repeat(20_000) + "\r\n0\r\n\r\n";
+            assertThat(List.of(ask(small, large), ask(small, chunked))).allSatisfy(rejected -> assertThat(rejected)
+                    .startsWith("HTTP/1.1 503 ")
+                    .containsIgnoringCase("retry-after: 1")
+                    .contains("memory for requests (8.0 MiB for HTTP", "a retry can succeed"));
+            assertThat(ask(small, head + "Content-Length: 900\r\n\r\n" + "x".repeat(900)))
+                    .endsWith("900\n");
+            others.release();
+            assertThat(ask(small, large)).endsWith("20000\n");
+            assertThat(ask(small, chunked)).endsWith("20000\n");
+        }
+    }
+
+    @Test
+    @Tag("case-87")
+    void anAnswerMakesNoRoomForTheRequestBehindIt() throws Exception {
+        CompletableFuture<Page> second = new CompletableFuture<>();
+        CountDownLatch secondArrived = new CountDownLatch(1);
+        Pages pages = new Pages()
+                .add("/p", "PUT", Inputs.NONE, call -> CompletableFuture.completedFuture(Page.sentence(200, "done")))
+                .add("/waits", "PUT", Inputs.NONE, call -> {
+                    secondArrived.countDown();
+                    return second;
+                });
+        MemoryBudget budget = MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES);
+        MemoryShare requests = budget.share(MemoryBudget.Use.REQUESTS);
+        try (HttpPort small = open(pages, PortLimits.DEFAULT);
+                Socket both = connect(small)) {
+            small.use(budget);
+            String head = " HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
+            send(
+                    both,
+                    "PUT /p" + head + "100\r\n\r\n" + "x".repeat(100) + "PUT /waits" + head + "800\r\n\r\n"
+                            + "x".repeat(800));
+            assertThat(secondArrived.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(requests.usedBytes()).isGreaterThanOrEqualTo(BodyAdmission.memoryOf(800));
+            second.complete(Page.sentence(200, "done"));
+            await().atMost(JarProcess.PATIENCE).until(() -> requests.usedBytes() == 0);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.server.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -123,5 +124,13 @@ class JsonReaderTest {
             text.appendCodePoint(Character.getType(c) == Character.SURROGATE ? 'x' : c);
         }
         return text.toString();
+    }
+
+    /** Each empty object takes twenty times the memory of its text. */
+    @Test
+    void rejectsMoreValuesThanAnyRequestHas() {
+        assertThatThrownBy(() -> JsonReader.read("[" + "{},".repeat(JsonReader.MAX_TOKENS) + "1]"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("more than " + JsonReader.MAX_TOKENS);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.server.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,5 +32,17 @@ class JsonWriterTest {
     @Test
     void keepsOtherTextAsItIs() {
         assertThat(JsonWriter.write("größer 🦀 / '")).isEqualTo("\"größer \\ud83e\\udd80 / '\"");
+    }
+
+    @Test
+    void chunksOfAnySizeMakeTheSameText() {
+        List<Object> values = List.of(Map.of("a\n", List.of(1, "\u0001\"x", Map.of(), List.of())), "", true);
+        for (int size = 1; size < 60; size++) {
+            List<String> chunks = new ArrayList<>();
+            JsonWriter.chunks("<", values, ">", size).forEachRemaining(chunks::add);
+            assertThat(String.join("", chunks)).isEqualTo("<{\"a\\n\":[1,\"\\u0001\\\"x\",{},[]]},\"\",true>");
+            int longest = size + 8;
+            assertThat(chunks).allMatch(chunk -> !chunk.isEmpty() && chunk.length() <= longest);
+        }
     }
 }

@@ -16,7 +16,7 @@ public final class ClientCapacity {
     public static final int CONNECTION_BYTES = 2_800;
 
     /** The heap of an idle connection with TLS. */
-    public static final int TLS_CONNECTION_BYTES = 16_000;
+    public static final int TLS_CONNECTION_BYTES = 12_000;
 
     /** The objects of a request in flight beside its content, with those of a small response. */
     static final int REQUEST_BYTES = 512;

@@ -9,6 +9,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.ClientPurpose;
+import io.balsa.raft.network.ConnectFailure;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
@@ -162,6 +163,9 @@ public final class Cluster {
 
     /** The failure of a request that reached no node, with what to check. */
     static NotAppliedException explained(NotAppliedException failure) {
+        if (ConnectFailure.isAtConnectionLimit(failure)) {
+            return failure;
+        }
         NotAppliedException explained = new NotAppliedException(failure.getMessage()
                 + "; if it fails again, check the addresses, that most of the nodes run, and that no firewall closes"
                 + " their ports for clients");

@@ -9,6 +9,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.network.ConnectFailure;
 import io.balsa.statemachine.transaction.LockedException;
 import io.balsa.statemachine.transaction.OtherGroupException;
 import java.time.Duration;
@@ -78,7 +79,7 @@ final class Failures {
     /** The failure to open a session. If the cluster has opened it after all, it has no effect and expires. */
     static RequestException ofOpening(String what, Throwable failure) {
         Throwable cause = unwrap(failure);
-        return isRefusal(cause)
+        return isRefusal(cause) || (cause instanceof NotAppliedException && ConnectFailure.isAtConnectionLimit(cause))
                 ? ofCommand(what, cause)
                 : Wire.withCause(
                         new NotAppliedException("no session could be opened: " + reason(cause)

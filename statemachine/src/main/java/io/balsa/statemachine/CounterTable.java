@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  */
 final class CounterTable {
     /** The heap of a counter without its name. */
-    private static final int COUNTER_HEAP_BYTES = 100;
+    private static final int COUNTER_HEAP_BYTES = 104;
 
     private final StateMachineLimits limits;
     private final Checks checks;

@@ -93,7 +93,7 @@ final class LiveSession extends Expiring {
     /** @param belonging a registration or value that ends with the session */
     void add(Object belonging) {
         if (belongings == null) {
-            belongings = new LinkedHashSet<>();
+            belongings = new LinkedHashSet<>(2);
         }
         if (belongings.add(belonging) && belonging instanceof EndingValue) {
             valueCount++;

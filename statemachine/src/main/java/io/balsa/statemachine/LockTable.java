@@ -22,7 +22,7 @@ import java.util.TreeSet;
  */
 final class LockTable {
     /** The heap of a lock without its name, holders and waiters. */
-    private static final int LOCK_HEAP_BYTES = 80;
+    private static final int LOCK_HEAP_BYTES = 128;
 
     /** The heap of a holder or a waiter without its data. */
     private static final int HOLDER_HEAP_BYTES = 250;
@@ -487,7 +487,9 @@ final class LockTable {
         return (long) byName.size() * LOCK_HEAP_BYTES
                 + nameHeapBytes
                 + (long) (holderCount + waiterCount) * HOLDER_HEAP_BYTES
-                + dataBudget.usedBytes();
+                + dataBudget.usedBytes()
+                // The strings of the data. Each has at least one byte.
+                + Math.min(holderCount + waiterCount, dataBudget.usedBytes()) * HeapSize.of("");
     }
 
     /** The bytes of the texts of all holders and waiters. */

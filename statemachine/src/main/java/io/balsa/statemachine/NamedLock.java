@@ -125,7 +125,7 @@ final class NamedLock extends Chain.Link {
             return;
         }
         if (many == null) {
-            many = new LinkedHashMap<>();
+            many = new LinkedHashMap<>(4);
             many.put(keyOf(only), only);
             only = null;
         }
@@ -189,7 +189,7 @@ final class NamedLock extends Chain.Link {
 
     void add(Waiter waiter) {
         if (waiters == null) {
-            waiters = new LinkedHashMap<>();
+            waiters = new LinkedHashMap<>(4);
         }
         Waiter before = waiters.put(keyOf(waiter), waiter);
         Invariant.check(before == null, "a handle waits once");

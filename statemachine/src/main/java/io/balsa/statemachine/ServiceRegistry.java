@@ -23,7 +23,10 @@ final class ServiceRegistry {
     private static final String CHECK = "check";
 
     /** The heap of an instance without the bytes of its texts. */
-    private static final int INSTANCE_HEAP_BYTES = 350;
+    private static final int INSTANCE_HEAP_BYTES = 400;
+
+    /** The heap of the map of an instance that has metadata, without its entries. */
+    private static final int METADATA_MAP_HEAP_BYTES = 300;
 
     /** The heap of a metadata entry without the bytes of its texts. */
     private static final int METADATA_HEAP_BYTES = 160;
@@ -263,6 +266,7 @@ final class ServiceRegistry {
     static long heapBytesOf(RegisteredService registered) {
         ServiceInstance instance = registered.getInstance();
         return INSTANCE_HEAP_BYTES
+                + (instance.getMetadataCount() == 0 ? 0 : METADATA_MAP_HEAP_BYTES)
                 + (long) instance.getMetadataCount() * METADATA_HEAP_BYTES
                 + instance.getSerializedSize();
     }

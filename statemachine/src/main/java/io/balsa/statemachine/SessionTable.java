@@ -17,7 +17,7 @@ final class SessionTable {
     private static final long LAST_RETRY_MILLIS = 15_000;
 
     /** The heap of a session without its name and its results. */
-    private static final int SESSION_HEAP_BYTES = 400;
+    private static final int SESSION_HEAP_BYTES = 520;
 
     /** The heap of a result without its bytes. */
     private static final int RESULT_HEAP_BYTES = 114;

@@ -6,7 +6,7 @@ import java.util.Map;
  * The latest changes of all keys, in their order. Reads of earlier revisions and watches need them.
  *
  * <p>It belongs to this server and not to the replicated state: it is not in snapshots, and begins anew after a restore. No command may
- * depend on it. The changes of the last entry always stay, also beyond the limits, so that a watch that has seen the entry before misses nothing.
+ * depend on it. The changes of the current entry stay also beyond the limits, so that a watch that has seen the entry before misses nothing.
  */
 final class KeyHistory {
     private static final int INITIAL_CAPACITY = 64;
@@ -57,8 +57,22 @@ final class KeyHistory {
         long maxSize = limits.of(StateLimit.KEY_CHANGES);
         long maxBytes = limits.of(StateLimit.KEY_CHANGE_BYTES);
         if (size > maxSize || heapBytes > maxBytes) {
-            drop(maxSize - maxSize / SHARE_DROPPED_TOGETHER, maxBytes - maxBytes / SHARE_DROPPED_TOGETHER, deletions);
+            drop(
+                    maxSize - maxSize / SHARE_DROPPED_TOGETHER,
+                    maxBytes - maxBytes / SHARE_DROPPED_TOGETHER,
+                    change.revision(),
+                    deletions);
         }
+    }
+
+    /**
+     * Drops what earlier entries left beyond the limit of bytes. One entry can delete most of the state, and other commands than those on keys
+     * may then fill the freed capacity.
+     *
+     * @param index of the current entry
+     */
+    void trim(long index, Map<byte[], KeyDeletion> deletions) {
+        drop(Long.MAX_VALUE, limits.of(StateLimit.KEY_CHANGE_BYTES), index, deletions);
     }
 
     private void grow() {
@@ -76,9 +90,8 @@ final class KeyHistory {
         first = 0;
     }
 
-    private void drop(long maxSize, long maxBytes, Map<byte[], KeyDeletion> deletions) {
-        long last = revisionAt(size - 1);
-        while ((size > maxSize || heapBytes > maxBytes) && revisions[first] < last) {
+    private void drop(long maxSize, long maxBytes, long currentIndex, Map<byte[], KeyDeletion> deletions) {
+        while ((size > maxSize || heapBytes > maxBytes) && revisions[first] < currentIndex) {
             KeyChange oldest = changes[first];
             changes[first] = null;
             heapBytes -= heapSizes[first];

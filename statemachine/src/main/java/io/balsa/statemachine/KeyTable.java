@@ -68,6 +68,11 @@ final class KeyTable {
         largeValues.count(value.key(), value.value().size(), sign);
     }
 
+    /** See {@link KeyHistory#trim}. */
+    void trimHistory(long index) {
+        history.trim(index, deletions);
+    }
+
     private void remember(KeyChange change) {
         history.add(change, deletions);
     }

@@ -93,6 +93,22 @@ class StateHeapTest {
     }
 
     @Test
+    void ofTheKeyHistoryReturnsToItsLimitWithTheNextEntry() {
+        TestReplica replica = new TestReplica(StateMachineLimits.DEFAULT.with(StateLimit.KEY_CHANGE_BYTES, 25_000));
+        TestSession session = replica.open("writer");
+        for (int key = 0; key < 20; key++) {
+            session.puts("k" + key, "v".repeat(10_000));
+        }
+        session.deletesAll("k", 0);
+        assertThat(replica.machine().heapUse().history()).isGreaterThan(200_000);
+
+        session.keepsAlive();
+
+        assertThat(replica.machine().heapUse().history()).isLessThanOrEqualTo(25_000);
+        assertThat(replica.key("k19", replica.lastIndex() - 2).hasCompacted()).isTrue();
+    }
+
+    @Test
     void ofTheServiceHistoryIsCloseToItsEncodedBytes() {
         TestReplica replica = new TestReplica();
         TestSession session = replica.open("registrar");

@@ -208,6 +208,22 @@ final class Administrator {
         return possible;
     }
 
+    /** The first of some servers that are a majority of every configuration that may be in effect. */
+    List<SimulatedNode> firstMajority(List<SimulatedNode> candidates) {
+        List<SimulatedNode> majority = new ArrayList<>();
+        Set<Set<NodeId>> possible = possibleVoters();
+        for (SimulatedNode node : candidates) {
+            if (possible.stream().anyMatch(voters -> voters.contains(node.id()) && !isMajority(majority, voters))) {
+                majority.add(node);
+            }
+        }
+        return majority;
+    }
+
+    private static boolean isMajority(List<SimulatedNode> nodes, Set<NodeId> voters) {
+        return nodes.stream().filter(node -> voters.contains(node.id())).count() > voters.size() / 2;
+    }
+
     private static void add(Set<Set<NodeId>> possible, List<NodeId> voters) {
         if (!voters.isEmpty()) {
             possible.add(new TreeSet<>(voters));

@@ -27,6 +27,7 @@ final class Cluster {
     private final Administrator administrator;
     private final Nemesis nemesis;
     private final EditedLists lists;
+    private Optional<Gates> gates = Optional.empty();
 
     Cluster(World world, SimulationOptions options, FaultPlan plan) {
         this.world = world;
@@ -93,6 +94,15 @@ final class Cluster {
 
     Nemesis nemesis() {
         return nemesis;
+    }
+
+    /** Puts the admission of a real node before each server. Call it before they start. */
+    void useGates(Gates used) {
+        gates = Optional.of(used);
+    }
+
+    Optional<Gates> gates() {
+        return gates;
     }
 
     EditedLists lists() {

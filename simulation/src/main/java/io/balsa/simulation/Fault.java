@@ -83,7 +83,13 @@ public enum Fault {
     /**
      * After everything else, the cluster is restored from copies of its data directories, several times, while clients stay connected.
      */
-    RESTORED_CLUSTER;
+    RESTORED_CLUSTER,
+    /** In clusters of their own, leaders fail after a membership change or their first entry has reached at most one other server. */
+    STRANDED_CHANGE,
+    /** In a cluster of its own, clients write and read more large values than the servers have memory for. */
+    FULL_STATE,
+    /** In a cluster of its own, a server runs an older version: before an upgrade, or by mistake after it. */
+    OLDER_VERSION;
 
     /** The name on the command line, such as {@code one-way-cut}. */
     public String spelling() {

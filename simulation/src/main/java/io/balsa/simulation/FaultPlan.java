@@ -2,9 +2,11 @@ package io.balsa.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -52,6 +54,9 @@ record FaultPlan(
     private static final int SEEDS_WITH_A_GROUP_TO_LOSE = 12;
     /** One seed in this number, among those with all faults, ends with restored clusters. */
     private static final int SEEDS_PER_RESTORED_CLUSTER = 4;
+    /** The faults that need clusters of their own. One seed in so many, among those with all faults, ends with each. */
+    private static final Map<Fault, Integer> SEEDS_PER_SCENARIO =
+            new EnumMap<>(Map.of(Fault.STRANDED_CHANGE, 8, Fault.FULL_STATE, 64, Fault.OLDER_VERSION, 32));
     /** At this rate, one message carries a whole snapshot. */
     private static final long FAST_SNAPSHOTS = 64L << 20;
 
@@ -69,7 +74,8 @@ record FaultPlan(
         int percent = random.nextInt(20, 90);
         for (Fault fault : options.faults()) {
             // These need no draw here, so that the other faults keep their course.
-            if (fault == Fault.RESTORED_CLUSTER || (fault != Fault.EDITED_LIST && random.nextInt(100) < percent)) {
+            boolean isDrawnLast = fault == Fault.EDITED_LIST || SEEDS_PER_SCENARIO.containsKey(fault);
+            if (fault == Fault.RESTORED_CLUSTER || (!isDrawnLast && random.nextInt(100) < percent)) {
                 kinds.add(fault);
             }
         }
@@ -104,7 +110,32 @@ record FaultPlan(
         if (options.faults().contains(Fault.EDITED_LIST) && random.nextInt(100) < percent) {
             kinds.add(Fault.EDITED_LIST);
         }
+        SEEDS_PER_SCENARIO.forEach((fault, seeds) -> {
+            if (options.faults().contains(fault) && (areChosen || random.nextInt(seeds) == 0)) {
+                kinds.add(fault);
+            }
+        });
         return plan;
+    }
+
+    /** This plan for a short run of its own, in which faults are frequent and large snapshots are rare and arrive in time. */
+    FaultPlan forScenario(int scenarioSpares) {
+        return new FaultPlan(
+                nodes,
+                scenarioSpares,
+                clients,
+                kinds,
+                meanDelayNanos,
+                lossPerMille,
+                replayPerMille,
+                Math.min(meanPauseBetweenFaultsNanos, 1_000 * MILLI),
+                drift,
+                blockPercent,
+                diskLatencyNanos,
+                Math.max(snapshotEveryEntries, 100),
+                keptEntries,
+                FAST_SNAPSHOTS,
+                staysLong);
     }
 
     /** Describes the drawn values for people, in lines that fit a terminal. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -59,6 +60,7 @@ final class Ledger {
 
     private final Members members;
     private BiConsumer<LogEntry, byte[]> onFirstApplied = (entry, result) -> {};
+    private Consumer<SimulatedNode> onLeader = leader -> {};
 
     Ledger(Cluster cluster, long base, Configuration first) {
         this.cluster = cluster;
@@ -70,6 +72,11 @@ final class Ledger {
     /** Sets a listener for committed entries. It gets each one with its result when the first server applies it. */
     void onFirstApplied(BiConsumer<LogEntry, byte[]> listener) {
         onFirstApplied = listener;
+    }
+
+    /** Sets a listener for the leader of each term. It is called before the leader's first message leaves. */
+    void onLeader(Consumer<SimulatedNode> listener) {
+        onLeader = listener;
     }
 
     /** The index of the last committed entry. */
@@ -348,6 +355,7 @@ final class Ledger {
                 world.trace().line(world.nowNanos(), node.id().value(), "leads term " + term);
             }
             cluster.nemesis().timedFaults().leaderAppears(node);
+            onLeader.accept(node);
         }
         require(
                 before == null || before.equals(node.id()),
@@ -390,19 +398,9 @@ final class Ledger {
                         status.lastIndex()));
         if (status.role() == Role.LEADER) {
             leads(node, status.term());
-            require(
-                    status.term() == before.term()
-                            || status.configuration().isVoter(node.id())
-                            || before.configuration().isVoter(node.id()),
-                    "leader-is-voter",
-                    () -> String.format(
-                            Locale.ROOT,
-                            "%s becomes leader of term %d, but is not a voter of %s",
-                            node,
-                            status.term(),
-                            status.configuration()));
             votes.elected(node.id(), status, before.configuration());
-            members.leads(node.id(), status, before.term());
+            members.leads(
+                    node.id(), status, status.term() == before.term() && status.commitIndex() > before.commitIndex());
             if (status.commitIndex() > before.commitIndex()) {
                 commits(node, status, before);
             }

@@ -17,6 +17,7 @@ final class Members {
     private final World world;
     private final Set<LogEntry> uncommitted = new LinkedHashSet<>();
     private final Set<List<NodeId>> everVoters = new HashSet<>();
+    private final Set<Long> termsWithCommit = new HashSet<>();
     private Configuration committed;
     private long committedIndex;
 
@@ -58,10 +59,16 @@ final class Members {
     }
 
     /**
-     * Checks that a leader that is not in the latest configuration steps down once it has committed that configuration.
+     * Checks that a leader that is not a voter steps down once it has committed its latest configuration and an entry of its term. Until
+     * then it may lead: a learner, or a server that is being removed, may be the only one that can win (thesis, section 4.2.2).
+     *
+     * @param commits whether the leader has just advanced its commit index
      */
-    void leads(NodeId leader, NodeStatus status, long termBefore) {
-        if (status.term() == termBefore
+    void leads(NodeId leader, NodeStatus status, boolean commits) {
+        if (commits) {
+            termsWithCommit.add(status.term());
+        }
+        if (termsWithCommit.contains(status.term())
                 && status.commitIndex() >= committedIndex
                 && status.configuration().equals(committed)
                 && !committed.isVoter(leader)) {

@@ -50,7 +50,10 @@ final class Nemesis {
                         INTERRUPTED_CHANGE,
                         WIPED_MAJORITY,
                         EDITED_LIST,
-                        RESTORED_CLUSTER -> injected.put(kind, 0L);
+                        RESTORED_CLUSTER,
+                        STRANDED_CHANGE,
+                        FULL_STATE,
+                        OLDER_VERSION -> injected.put(kind, 0L);
                 default -> kinds.add(kind);
             }
         }
@@ -161,7 +164,10 @@ final class Nemesis {
                             INTERRUPTED_CHANGE,
                             WIPED_MAJORITY,
                             EDITED_LIST,
-                            RESTORED_CLUSTER -> false;
+                            RESTORED_CLUSTER,
+                            STRANDED_CHANGE,
+                            FULL_STATE,
+                            OLDER_VERSION -> false;
                 };
         if (struck) {
             struck(fault);

@@ -6,6 +6,7 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.StateMachine;
@@ -319,7 +320,7 @@ final class SimulatedNode {
         underWay.put(number, answer);
         whenAwake(process, () -> {
             long committedBefore = cluster.ledger().committedEntries();
-            CompletableFuture<?> unused = process.node.submit(request).whenComplete((response, failure) -> {
+            CompletableFuture<?> unused = process.service.submit(request).whenComplete((response, failure) -> {
                 underWay.remove(number);
                 if (request instanceof ClientRequest.Read read && response instanceof ClientResponse.Answer served) {
                     process.show(read, served.appliedIndex(), committedBefore);
@@ -370,6 +371,7 @@ final class SimulatedNode {
         private final WatchedMachine machine;
         private SimulatedTransport transport;
         private RaftNode node;
+        private RaftService service;
         private boolean gone;
         private boolean begun;
         /**
@@ -417,6 +419,9 @@ final class SimulatedNode {
                         }
                     }))
                     .build();
+            service = cluster.gates()
+                    .map(gates -> gates.before(SimulatedNode.this, node, machine.machine()))
+                    .orElse(node);
             running = Optional.of(this);
             cluster.ledger().started(SimulatedNode.this, node.status());
             CompletableFuture<?> unused = node.halted().whenComplete((done, cause) -> halted(cause));

@@ -97,6 +97,9 @@ final class SimulatedTransport implements Transport, Identification {
                         () -> caller.self.onTransport(there -> there.answeredBy(this, verdict)));
         if (verdict == KnownPeers.Verdict.KNOWN) {
             directory.letIn(caller.self.id(), caller.directory);
+            cluster.gates()
+                    .ifPresent(gates ->
+                            directory.knownPeers().formats().hear(caller.self.id(), gates.formatOf(caller.self)));
             greet(caller.self);
         }
     }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -129,6 +128,22 @@ public final class Simulator {
             cluster.nodes().forEach(SimulatedNode::kill);
             new Bank(world).play();
         }
+        if (options.stateMachine().get() instanceof CoordinationStateMachine) {
+            playIfDrawn(Fault.STRANDED_CHANGE, () -> StrandedChange.playSeveral(world, options.progressBound()));
+            playIfDrawn(Fault.FULL_STATE, () -> new GatedCluster(world, options.progressBound()).fillState());
+            playIfDrawn(Fault.OLDER_VERSION, () -> new GatedCluster(world, options.progressBound()).mixVersions());
+        }
+    }
+
+    /** Plays a scenario that has clusters of its own. */
+    private void playIfDrawn(Fault fault, Runnable scenario) {
+        if (cluster.plan().kinds().contains(fault)) {
+            world.clear();
+            world.enter(fault.spelling());
+            note("new servers begin, for " + fault.spelling());
+            cluster.nemesis().struck(fault);
+            scenario.run();
+        }
     }
 
     /**
@@ -211,18 +226,7 @@ public final class Simulator {
         List<SimulatedNode> sound = new ArrayList<>(cluster.nodes());
         sound.removeIf(SimulatedNode::isRuined);
         Collections.shuffle(sound, new Random(world.random("majority").nextLong()));
-        List<SimulatedNode> majority = new ArrayList<>();
-        Set<Set<NodeId>> possible = cluster.administrator().possibleVoters();
-        for (SimulatedNode node : sound) {
-            if (possible.stream().anyMatch(voters -> voters.contains(node.id()) && !isMajority(majority, voters))) {
-                majority.add(node);
-            }
-        }
-        return majority;
-    }
-
-    private static boolean isMajority(List<SimulatedNode> nodes, Set<NodeId> voters) {
-        return nodes.stream().filter(node -> voters.contains(node.id())).count() > voters.size() / 2;
+        return cluster.administrator().firstMajority(sound);
     }
 
     private void revive(SimulatedNode node) {

@@ -28,6 +28,7 @@ final class WatchedMachine implements StateMachine {
         cluster.ledger().applying(node, entry);
         byte[] result = machine.apply(entry);
         cluster.ledger().applied(node, entry, result, machine);
+        cluster.gates().ifPresent(gates -> gates.applied(node, entry, machine));
         return result;
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.simulation;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -77,6 +78,13 @@ final class World {
         place = newPlace;
     }
 
+    /** Drops all pending events, so that nothing that has run so far runs again. */
+    void clear() {
+        while (!heap.isEmpty()) {
+            heap.removeFirst();
+        }
+    }
+
     Event after(long delayNanos, Runnable action) {
         return at(nowNanos + Math.max(0, delayNanos), action);
     }
@@ -91,6 +99,14 @@ final class World {
     void runUntil(long untilNanos) {
         run(untilNanos, () -> false);
         nowNanos = Math.max(nowNanos, untilNanos);
+    }
+
+    /** Runs events until a condition holds. If that takes longer than the bound, {@code liveness} is broken. */
+    void demand(Duration bound, BooleanSupplier condition, String otherwise) {
+        run(nowNanos + bound.toNanos(), condition);
+        if (!condition.getAsBoolean()) {
+            throw fail("liveness", otherwise + " within " + bound.toSeconds() + " s");
+        }
     }
 
     /** Runs events up to a time, or until a condition holds. */

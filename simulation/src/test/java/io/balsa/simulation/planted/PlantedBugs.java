@@ -40,7 +40,8 @@ final class PlantedBugs {
             "state-machine",
             "locks",
             "transactions",
-            "sessions");
+            "sessions",
+            "admission");
     private static final Pattern BUG = Pattern.compile("(.*) \\((.*)\\)(?: under (.*))?\n(.*)\n((?:.|\n)*)");
     private static final Pattern EDIT = Pattern.compile("(\\w+)(/.*)\n((?:-.*\n)+)((?:\\+.*\n)*)");
 

@@ -1,6 +1,8 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.network.TieredShare.Tier;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -15,14 +17,55 @@ final class AnswerWindow {
     /** Up to here the window counts as empty, and takes one answer of any size. It takes no more while memory is scarce. */
     private static final long MIN_BYTES = 64 << 10;
 
+    /** A response up to this size is covered by the charge of its request, until it is written. */
+    private static final int COVERED_BYTES = 256;
+
+    /** The objects of a response beside its content. */
+    private static final int RESPONSE_BYTES = 128;
+
+    private static final int STATUS_BYTES = 2 << 10;
+
+    private final ClientCapacity capacity;
     private final TieredShare responses;
     private final AnswerTurns turns;
     private final AtomicLong taken = new AtomicLong();
     private volatile boolean isSlow;
 
     AnswerWindow(ClientCapacity capacity) {
+        this.capacity = capacity;
         this.responses = capacity.responses();
         this.turns = capacity.turns();
+    }
+
+    /** The heap of a response; 0 if the charge of its request covers it. */
+    long bytesOf(ClientResponse response) {
+        int length = 0;
+        if (response instanceof ClientResponse.Applied applied) {
+            length = applied.result().length;
+        } else if (response instanceof ClientResponse.Answer answer) {
+            length = answer.answer().length;
+        } else if (response instanceof ClientResponse.SnapshotPart part) {
+            length = part.data().length;
+        } else if (response instanceof ClientResponse.Status) {
+            length = STATUS_BYTES;
+        }
+        return length <= COVERED_BYTES ? 0 : RESPONSE_BYTES + capacity.arrayBytes(length);
+    }
+
+    /** The heap of an answer to a watch. A watch has any number of them, so the charge of its request covers none. */
+    long bytesOfPushed(ClientResponse.Answer answer) {
+        return RESPONSE_BYTES + capacity.arrayBytes(answer.answer().length);
+    }
+
+    /** Charges the response to a request, in the tier for its kind and size. */
+    boolean tryTake(ClientRequest request, long bytes) {
+        boolean isLarge = bytes > TieredShare.LARGE_BYTES;
+        if (RequestKind.isReserved(request)) {
+            return tryTake(Tier.RESERVED, bytes);
+        } else if (request.isChange()) {
+            return tryTake(isLarge ? Tier.RESULT : Tier.RESERVED, bytes);
+        }
+        return isLarge ? tryTake(bytes) : tryTake(Tier.SMALL, bytes);
     }
 
     /** Whether the client has read enough for another answer. */
@@ -40,7 +83,7 @@ final class AnswerWindow {
     }
 
     /** Charges a response whatever this client has not read yet. */
-    boolean tryTake(Tier tier, long bytes) {
+    private boolean tryTake(Tier tier, long bytes) {
         return counted(responses.tryCharge(tier, bytes), bytes);
     }
 

@@ -46,14 +46,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     private static final long CHECK_MILLIS = 500;
 
-    /** A response up to this size is covered by the charge of its request, until it is written. */
-    private static final int COVERED_BYTES = 256;
-
-    /** The objects of a response beside its content. */
-    private static final int RESPONSE_BYTES = 128;
-
-    private static final int STATUS_BYTES = 2 << 10;
-
     /** So many small keep-alives and releases of each client are admitted whatever the other clients hold. */
     private static final int GUARANTEED_REQUESTS = 2;
 
@@ -203,6 +195,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private final class RemoteWatcher extends Watcher {
         private final long id;
         private ClientRequest request;
+        /** The size of the answer that ended the watch by not fitting; 0 if there is none. */
+        private volatile long droppedBytes;
 
         RemoteWatcher(long id) {
             this.id = id;
@@ -210,9 +204,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
         @Override
         public boolean take(ClientResponse.Answer answer) {
-            // A watch has any number of answers, so the charge of its request covers none.
-            long bytes = RESPONSE_BYTES + capacity.arrayBytes(answer.answer().length);
+            long bytes = window.bytesOfPushed(answer);
             if (!window.tryTake(bytes)) {
+                droppedBytes = bytes;
                 return false;
             }
             enqueue(new Answered(id, request, 0, answer, bytes));
@@ -308,11 +302,17 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /** Called on any thread. Even on the event loop, the response is not written before all received requests are read. */
     private void answered(
             long id, ClientRequest request, long requestBytes, ClientResponse response, WaitingRead waited) {
-        long bytes = bytesOf(response);
+        long bytes = window.bytesOf(response);
         long reserved = waited == null ? 0 : waited.takeReserved();
         // The new answer may have another size, since the state may have changed.
         window.release(bytes <= reserved ? reserved - bytes : reserved);
-        if (bytes <= reserved || tryTake(request, bytes)) {
+        long droppedBytes =
+                request instanceof ClientRequest.Read read && read.watcher() instanceof RemoteWatcher watcher
+                        ? watcher.droppedBytes
+                        : 0;
+        if (droppedBytes > TieredShare.LARGE_BYTES && response instanceof ClientResponse.ReadTimedOut) {
+            drop(new WaitingRead(id, request, requestBytes), droppedBytes);
+        } else if (bytes <= reserved || window.tryTake(request, bytes)) {
             enqueue(new Answered(id, request, requestBytes, response, bytes));
         } else if (request.isChange()) {
             String reason = "the server has executed the request, but dropped its result: "
@@ -320,42 +320,19 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             enqueue(new Answered(id, request, requestBytes, new ClientResponse.Unknown(reason), 0));
         } else if (RequestKind.isReserved(request)) {
             enqueue(new Answered(id, request, requestBytes, capacity.responses().exhausted(), 0));
-        } else if (request instanceof ClientRequest.Read read && read.isWatched()) {
-            // The client may have had earlier answers, so this one can't be had again by the same query.
-            enqueue(new Answered(id, request, requestBytes, new ClientResponse.ReadTimedOut(), 0));
         } else {
-            WaitingRead read = waited == null ? new WaitingRead(id, request, requestBytes) : waited;
-            if (context.executor().inEventLoop()) {
-                await(read, bytes);
-            } else {
-                onLoop(context, () -> await(read, bytes));
-            }
+            drop(waited == null ? new WaitingRead(id, request, requestBytes) : waited, bytes);
         }
     }
 
-    /** The heap of a response; 0 if the charge of its request covers it. */
-    private long bytesOf(ClientResponse response) {
-        int length = 0;
-        if (response instanceof ClientResponse.Applied applied) {
-            length = applied.result().length;
-        } else if (response instanceof ClientResponse.Answer answer) {
-            length = answer.answer().length;
-        } else if (response instanceof ClientResponse.SnapshotPart part) {
-            length = part.data().length;
-        } else if (response instanceof ClientResponse.Status) {
-            length = STATUS_BYTES;
+    /** Called on any thread. */
+    private void drop(WaitingRead read, long answerBytes) {
+        read.wasDropped = true;
+        if (context.executor().inEventLoop()) {
+            await(read, answerBytes);
+        } else {
+            onLoop(context, () -> await(read, answerBytes));
         }
-        return length <= COVERED_BYTES ? 0 : RESPONSE_BYTES + capacity.arrayBytes(length);
-    }
-
-    private boolean tryTake(ClientRequest request, long bytes) {
-        boolean isLarge = bytes > TieredShare.LARGE_BYTES;
-        if (RequestKind.isReserved(request)) {
-            return window.tryTake(Tier.RESERVED, bytes);
-        } else if (request.isChange()) {
-            return window.tryTake(isLarge ? Tier.RESULT : Tier.RESERVED, bytes);
-        }
-        return isLarge ? window.tryTake(bytes) : window.tryTake(Tier.SMALL, bytes);
     }
 
     private void await(WaitingRead read, long answerBytes) {
@@ -383,11 +360,15 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         }
     }
 
-    /** A read that waits for memory for its answer. */
+    /**
+     * A read that waits for memory for its answer. A watch whose answer was dropped may have had earlier ones, so its query must not run
+     * again. It ends when it is its turn, and the client asks from where it is.
+     */
     private final class WaitingRead extends WaitingReads.Read {
         private final long id;
         private final ClientRequest read;
         private final long requestBytes;
+        private volatile boolean wasDropped;
 
         WaitingRead(long id, ClientRequest read, long requestBytes) {
             super(PendingRequest.waitMillis(read));
@@ -398,12 +379,22 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
         @Override
         void execute() {
-            ClientConnection.this.execute(id, read, requestBytes, this);
+            if (isEndedWatch()) {
+                window.release(takeReserved());
+                reject(new ClientResponse.ReadTimedOut());
+            } else {
+                ClientConnection.this.execute(id, read, requestBytes, this);
+            }
+        }
+
+        private boolean isEndedWatch() {
+            return wasDropped && read instanceof ClientRequest.Read watch && watch.isWatched();
         }
 
         @Override
         void reject(ClientResponse response) {
-            enqueue(new Answered(id, read, requestBytes, response, 0));
+            enqueue(new Answered(
+                    id, read, requestBytes, isEndedWatch() ? new ClientResponse.ReadTimedOut() : response, 0));
         }
     }
 

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * connection has had its turn at {@link AnswerTurns}. Used on the event loop, except where a comment says otherwise.
  */
 final class WaitingReads implements AnswerTurns.Waiter {
-    /** With this many dropped answers, further reads wait without being executed: their answers would be dropped too. */
-    private static final int MAX_DROPPED = 16;
+    /** With this many dropped answers, further reads wait without being executed: their answers would be dropped too, and producing them would hold up other clients. */
+    private static final int MAX_DROPPED = 2;
 
     /** A connection that has had no turn after this many checks gets an error for its reads. */
     private static final int MAX_CHECKS_WITHOUT_TURN = 4;

@@ -12,6 +12,7 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.Watcher;
 import io.balsa.raft.proto.ClientResponseFrame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,13 +24,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests and responses of all connections together stay within their shares, and everything that was charged is released. */
 class ClientMemoryTest {
     private static final int MIB = 1 << 20;
     private static final NodeIdentity SELF =
             NodeIdentity.ofThisRun("test", NodeId.of("n1"), NodeIdentity.randomId(), "");
-    private static final ClientRequest READ = new ClientRequest.Read(ReadConsistency.LOCAL, 0, new byte[0], 60_000);
+    private static final ClientRequest.Read READ =
+            new ClientRequest.Read(ReadConsistency.LOCAL, 0, new byte[0], 60_000);
+    private static final Watcher ANY_WATCHER = new Watcher() {
+        @Override
+        public boolean take(ClientResponse.Answer answer) {
+            return true;
+        }
+    };
     private static final ClientRequest KEEP_ALIVE = new ClientRequest.Propose(new byte[1], true);
 
     private final MemoryBudget memory = MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES);
@@ -151,17 +161,22 @@ class ClientMemoryTest {
         assertThat(peak.get()).isBetween(responses.limitBytes() / 2, responses.limitBytes());
     }
 
-    @Test
-    void readsBehindDroppedAnswersAreNotExecuted() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readsBehindDroppedAnswersAreNotExecuted(boolean areWatches) throws IOException {
         AtomicInteger reads = new AtomicInteger();
         FakeService service = new FakeService(request -> {
             reads.incrementAndGet();
+            if (request instanceof ClientRequest.Read read && read.isWatched()) {
+                read.watcher().take(new ClientResponse.Answer(1, value, true));
+                return new ClientResponse.ReadTimedOut();
+            }
             return request.isChange() ? null : new ClientResponse.Answer(1, value);
         });
         serve(service);
         RawConnection client = connect();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(frames(100, READ));
+        bytes.writeBytes(frames(100, areWatches ? READ.watchedBy(ANY_WATCHER) : READ));
         byte[] last = ClientCodec.encode(101, KEEP_ALIVE);
         bytes.writeBytes(ByteBuffer.allocate(4).putInt(last.length).array());
         bytes.writeBytes(last);

@@ -28,7 +28,7 @@ class MapRegistryTest {
                     maps,
                     RegistryOptions.DEFAULT,
                     MapOptions.DEFAULT,
-                    new GossipLimits(Duration.ofSeconds(5), 10_000, 200));
+                    new GossipLimits(Duration.ofSeconds(5), 50_000, 200));
             RegistryBackend backend = registry.backend();
             assertThatThrownBy(() -> backend.register(ServiceInstance.of("s", "1".repeat(300), "10.0.0.1", 80))
                             .join())

@@ -14,17 +14,10 @@ import java.time.Duration;
  * @param heapBytes the maximum heap of the JVM
  */
 public record HeapBounds(long heapBytes) {
-    /**
-     * Each queue of requests, messages or entries may use this part of the heap. The same bytes are often in several of
-     * these queues.
-     */
-    private static final int UNDER_WAY_PARTS = 16;
-
-    private static final int CACHE_PARTS = 32;
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
     /** Enough for a few of the largest commands. */
-    private static final long MIN_UNDER_WAY_BYTES = 4 << 20;
+    private static final long MIN_IN_FLIGHT_BYTES = 4 << 20;
 
     /** The limits for the heap of this JVM. */
     public static HeapBounds ofThisProcess() {
@@ -40,13 +33,16 @@ public record HeapBounds(long heapBytes) {
         return new MemoryBudget(heapBytes, ProcessLimits.directBytes(), stateBytes);
     }
 
-    /** The options of a node that transfers its leadership when it is closed. */
+    /** The options of a node that transfers its leadership when it is closed, and whose queues fit into the budget's share for the log. */
     public RaftOptions.Builder raftOptions() {
+        long log = MemoryBudget.ofHeap(heapBytes).share(MemoryBudget.Use.LOG).limitBytes();
+        // The same entries are often in both queues.
+        long inFlight = Math.max(MIN_IN_FLIGHT_BYTES, log / 3 * 2);
         return RaftOptions.builder()
                 .handoverTimeout(HANDOVER_TIMEOUT)
-                .inboxBytes(underWay(RaftOptions.DEFAULT.inboxBytes()))
-                .maxUncommittedBytes(underWay(RaftOptions.DEFAULT.maxUncommittedBytes()))
-                .maxCachedBytes(Math.min(RaftOptions.DEFAULT.maxCachedBytes(), heapBytes / CACHE_PARTS));
+                .inboxBytes(Math.min(RaftOptions.DEFAULT.inboxBytes(), inFlight))
+                .maxUncommittedBytes(Math.min(RaftOptions.DEFAULT.maxUncommittedBytes(), inFlight))
+                .maxCachedBytes(Math.min(RaftOptions.DEFAULT.maxCachedBytes(), log / 3));
     }
 
     /** The limits of a port for clients. */
@@ -69,9 +65,5 @@ public record HeapBounds(long heapBytes) {
                 usual.handshakeTimeoutMillis(),
                 usual.idleTimeoutMillis(),
                 usual.closeTimeoutMillis());
-    }
-
-    private long underWay(long usualBytes) {
-        return Math.min(usualBytes, Math.max(MIN_UNDER_WAY_BYTES, heapBytes / UNDER_WAY_PARTS));
     }
 }

@@ -88,6 +88,8 @@ java_options() {
             # Collects after a minute without a collection, and gives free heap back. Otherwise an idle node would fill most of its heap
             # with garbage first, and would keep the memory that it needed under load.
             options=-XX:G1PeriodicGCInterval=60000
+            # With one CPU or less than 2 GB, Java would choose the Serial collector, whose pauses reach the election timeout.
+            use_collector G1
             # The compiler needs up to 20 MB for moments, which the C library would keep. -Xlog hides the warning of other C
             # libraries, which can't give memory back on demand.
             ! has_option TrimNativeHeapInterval ||
@@ -100,16 +102,25 @@ java_options() {
         # A client lives for a second or does next to nothing: it should start quickly and stay small. So does the demo.
         *)
             options=-XX:TieredStopAtLevel=1
-            # Java does not start with two collectors.
-            case " ${BALSA_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-                *' -XX:+Use'*GC*) ;;
-                *) options="$options -XX:+Use${2:-Serial}GC" ;;
-            esac
+            use_collector "${2:-Serial}"
             ;;
     esac
     case $version in
         # A library below the log still uses sun.misc.Unsafe, of which later JDKs warn on each start.
         2[4-9] | [3-9][0-9]) options="$options --sun-misc-unsafe-memory-access=allow" ;;
+    esac
+}
+
+# Adds a collector to options, unless the user has chosen one: Java does not start with two.
+use_collector() {
+    case " ${BALSA_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *-XX:+UseSerialGC* | *-XX:+UseParallelGC* | *-XX:[+-]UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC* | *-XX:+UseEpsilonGC* | \
+            *-XX:+AggressiveHeap*) ;;
+        # A file of options may name one. This makes G1 the default without choosing it.
+        *[[:space:]\"\']@* | *-XX:VMOptionsFile=* | *-XX:Flags=*)
+            [ "$1" != G1 ] || ! has_option AlwaysActAsServerClassMachine || options="$options -XX:+AlwaysActAsServerClassMachine"
+            ;;
+        *) options="$options -XX:+Use$1GC" ;;
     esac
 }
 

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.server.node.NodePlace;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher of an installation, with the jar and the Java of this build. */
 class InstalledLauncherIT {
+    /** Java would choose the Serial collector here. */
+    private static final String SMALL_MACHINE = "-XX:ActiveProcessorCount=1 -XX:MaxRAM=1g";
+
     @TempDir
     private Path directory;
 
@@ -31,6 +35,12 @@ class InstalledLauncherIT {
             // With this option, Java ends with an error if it can't read the archive.
             assertThat(help(command, "-Xshare:on")).startsWith("Usage: balsa " + command);
         }
+        assertThat(help("serve", SMALL_MACHINE + " -Xshare:on -Xlog:gc")).contains("Using G1");
+        for (String choice : List.of("", "-XX:+UseParallelGC")) {
+            Path file = Files.writeString(directory.resolve("options"), choice);
+            assertThat(help("serve", SMALL_MACHINE + " -Xlog:gc @" + file))
+                    .contains(choice.isEmpty() ? "Using G1" : "Using Parallel");
+        }
         List<Path> archives;
         try (Stream<Path> files = Files.list(lib)) {
             archives = files.filter(file -> file.toString().endsWith(".jsa")).toList();
@@ -45,6 +55,24 @@ class InstalledLauncherIT {
         for (String command : List.of("kv get", "serve")) {
             assertThat(help(command, "")).as("with a damaged archive").startsWith("Usage: balsa " + command);
         }
+    }
+
+    @Test
+    void withoutTheLauncherANodeWarnsOfASerialCollectorThatNobodyChose() throws Exception {
+        assertThat(serveWithoutData(SMALL_MACHINE)).contains("Serial garbage collector", "-XX:+UseG1GC");
+        assertThat(serveWithoutData(SMALL_MACHINE + " -XX:+UseSerialGC")).doesNotContain("collector");
+    }
+
+    /** The node exits by itself, since its data directory is a file. */
+    private String serveWithoutData(String javaOptions) throws IOException, InterruptedException {
+        Path config = new NodePlace().configure("shop", Files.writeString(directory.resolve("n1"), ""));
+        ProcessBuilder builder = new ProcessBuilder(JarProcess.java(), "-XX:TieredStopAtLevel=1");
+        builder.command().addAll(List.of(javaOptions.split(" ")));
+        builder.command().addAll(List.of("-jar", JarProcess.jar().toString(), "serve", "--config", config.toString()));
+        Process process = builder.redirectErrorStream(true).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(out).isEqualTo(ExitCode.DATA_DIRECTORY_DAMAGED.code());
+        return out;
     }
 
     private String help(String command, String javaOptions) throws IOException, InterruptedException {

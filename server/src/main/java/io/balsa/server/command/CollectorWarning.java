@@ -1,0 +1,28 @@
+package io.balsa.server.command;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.ManagementFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns if Java has chosen the Serial collector by itself, as it does on small machines unless the launcher starts it. */
+final class CollectorWarning {
+    private static final Logger LOG = LoggerFactory.getLogger(CollectorWarning.class);
+
+    /** The name of the Serial collector's young generation in HotSpot. */
+    private static final String SERIAL = "Copy";
+
+    private CollectorWarning() {}
+
+    static void logIfSerial() {
+        if (ManagementFactory.getGarbageCollectorMXBeans().stream().anyMatch(bean -> bean.getName().equals(SERIAL))
+                && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                                .getVMOption("UseSerialGC")
+                                .getOrigin()
+                        == VMOption.Origin.ERGONOMIC) {
+            LOG.warn("Java has chosen the Serial garbage collector, whose pauses can reach the election timeout."
+                    + " Start java with -XX:+UseG1GC, or use bin/balsa");
+        }
+    }
+}

@@ -7,6 +7,7 @@ import io.balsa.raft.network.ClientFrameDecoder;
 import io.balsa.raft.network.FramesDecoder;
 import io.balsa.raft.network.HandshakeDecoder;
 import io.balsa.raft.network.PeerMessageDecoder;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.storage.DurableMarkDecoder;
 import io.balsa.raft.storage.GroupRecordDecoder;
 import io.balsa.raft.storage.HardStateDecoder;
@@ -87,7 +88,11 @@ public enum Target {
 
     private long allocatedBy(byte[] input) throws Exception {
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        decoder().decode(input.clone());
+        try {
+            decoder().decode(input.clone());
+        } catch (NewerDataException rejected) {
+            // Each decoder of stored data may reject a newer format in this way.
+        }
         return THREADS.getCurrentThreadAllocatedBytes() - before;
     }
 }

@@ -30,7 +30,7 @@ public final class SnapshotDecoder implements Decoder {
         byte[] before = Machines.snapshotOf(machines.machine());
         try {
             machines.machine().restore(new ByteArrayInputStream(snapshot));
-        } catch (IOException refused) {
+        } catch (IOException | NewerFormatException refused) {
             machines.machine().restore(new ByteArrayInputStream(before));
             Check.same(before, Machines.snapshotOf(machines.machine()), "the state that is restored afterwards");
             return;

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -113,9 +114,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         WatchedInput watched = new WatchedInput(input);
         DataInputStream data = new DataInputStream(new BufferedInputStream(watched, 1 << 16));
         int format = data.readInt();
+        NewerDataException.check("the state in the snapshot", format, FORMAT);
         if (format != FORMAT) {
-            throw new IOException("the state has format " + format + ", and this version of Balsa knows " + FORMAT
-                    + "; start the node with the version that wrote it");
+            throw new IOException("the state has format " + format + ", which no version of Balsa writes");
         }
         index = data.readLong();
         timeMillis = data.readLong();

@@ -4,6 +4,7 @@ import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.statemachine.session.CompactedException;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -42,6 +43,7 @@ public enum ExitCode {
     DENIED(99),
     SEVERAL_CLUSTERS(100),
     UNHEALTHY(101),
+    DATA_NEWER(102),
     CANNOT_EXECUTE(126),
     COMMAND_NOT_FOUND(127);
 
@@ -60,6 +62,8 @@ public enum ExitCode {
     public static Optional<ExitCode> of(Exception e) {
         if (e instanceof CommandFailure failure) {
             return Optional.of(failure.exitCode());
+        } else if (NewerDataException.in(e).isPresent()) {
+            return Optional.of(DATA_NEWER);
         } else if (e instanceof TlsFileException) {
             return Optional.of(CONFIGURATION);
         } else if (e instanceof CompactedException) {

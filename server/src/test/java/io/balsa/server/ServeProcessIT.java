@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
@@ -33,7 +34,7 @@ class ServeProcessIT {
             assertThat(status).containsEntry("leader", leader).containsEntry("silent", List.of());
             assertThat((List<?>) status.get("nodes"))
                     .allSatisfy(node -> assertThat(String.valueOf(((Map<?, ?>) node).get("version")))
-                            .matches("\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?"));
+                            .isEqualTo(BalsaVersion.known().orElseThrow()));
             // One command runs as a process, like those of users. The others run in this JVM.
             Cli.Result put = JarProcess.run(directory, "kv", "put", "k", "v", "--cluster", cluster.addresses());
             assertThat(put.out()).as(put.err()).startsWith("revision ");

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.node.CompactionPolicy;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.tracing.NodeTracing;
 import java.net.SocketException;
@@ -122,6 +123,10 @@ final class EmbeddedNode {
     /** Adds the action that corrects a failure, if one is known. */
     private RuntimeException explained(RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NewerDataException) {
+                return new StartFailure(
+                        sentence(failure), "Deploy the application with the newer version of Balsa again.", failure);
+            }
             if (cause instanceof DataDirectoryException directory) {
                 return new StartFailure(sentence(failure), actionFor(directory.reason()), failure);
             }

@@ -15,8 +15,11 @@ import io.balsa.raft.port.RaftService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -94,6 +97,25 @@ class StartFailureTest {
             assertThat(analysis.getDescription()).contains(directory.toString(), "in use");
             assertThat(analysis.getAction()).contains("balsa.data-directory");
         });
+    }
+
+    @Test
+    void saysThatANewerVersionWroteTheData(@TempDir Path directory) throws IOException {
+        String[] inDirectory = {"balsa.in-memory=false", "balsa.data-directory=" + directory};
+        TestApplications.single().withPropertyValues(inDirectory).run(first -> assertThat(first)
+                .hasNotFailed());
+        Path file = directory.resolve("hard-state");
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).putShort(4, (short) 2);
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.array(), 0, bytes.capacity() - 4);
+        Files.write(
+                file, bytes.putInt(bytes.capacity() - 4, (int) crc.getValue()).array());
+
+        FailureAnalysis analysis = analysisOf(TestApplications.single().withPropertyValues(inDirectory));
+        assertThat(analysis.getDescription())
+                .contains("written by a newer version")
+                .doesNotContain("damaged");
+        assertThat(analysis.getAction()).contains("newer version");
     }
 
     @Test

@@ -62,10 +62,7 @@ final class CommandExecutor {
             throw Refused.invalid("not a command");
         }
         if (FormatVersions.isNewer(command.getVersion(), FormatVersions.COMMAND)) {
-            throw new NewerFormatException("a committed command has format "
-                    + Integer.toUnsignedString(command.getVersion())
-                    + ", but this version of Balsa knows only formats up to "
-                    + FormatVersions.COMMAND + "; update this server");
+            throw new NewerFormatException("a committed command", command.getVersion(), FormatVersions.COMMAND);
         }
         if (command.getVersion() == 0) {
             throw Refused.invalid("a command without a version");

@@ -85,7 +85,8 @@ public final class FormerState {
     /**
      * Counts the objects in a state.
      *
-     * @throws IOException if it is damaged or has a newer format
+     * @throws IOException if it is damaged
+     * @throws NewerFormatException if it has a newer format
      */
     public static Content count(InputStream state) throws IOException {
         Map<SnapshotRecord.RecordCase, Long> counts = new EnumMap<>(SnapshotRecord.RecordCase.class);
@@ -104,7 +105,8 @@ public final class FormerState {
      *
      * @param former the state of the former cluster
      * @param index the log index after which the new cluster begins, larger than all indexes that a client of the former one can know
-     * @throws IOException if the former state is damaged or has a newer format, or the output fails
+     * @throws IOException if the former state is damaged, or the output fails
+     * @throws NewerFormatException if it has a newer format
      */
     public static void writeForNewCluster(InputStream former, long index, OutputStream output) throws IOException {
         BufferedInputStream input = new BufferedInputStream(former);

@@ -1,10 +1,12 @@
 package io.balsa.statemachine;
 
+import io.balsa.raft.port.NewerDataException;
+
 /** A committed command or a snapshot has a format that this version of Balsa does not know. The node must halt. */
-public final class NewerFormatException extends RuntimeException {
+public final class NewerFormatException extends NewerDataException {
     private static final long serialVersionUID = 1L;
 
-    NewerFormatException(String message) {
-        super(message);
+    NewerFormatException(String what, int format, int known) {
+        super(what, Integer.toUnsignedLong(format), known);
     }
 }

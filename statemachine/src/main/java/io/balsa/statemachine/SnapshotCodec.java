@@ -86,10 +86,12 @@ final class SnapshotCodec {
                 throw new IOException("not a snapshot of Balsa's state");
             }
             int version = data.readInt();
-            if (version == 0 || FormatVersions.isNewer(version, FormatVersions.SNAPSHOT)) {
-                throw new IOException("the snapshot has format " + Integer.toUnsignedString(version)
-                        + ", and this version of Balsa knows formats up to " + FormatVersions.SNAPSHOT
-                        + "; update this server");
+            if (FormatVersions.isNewer(version, FormatVersions.SNAPSHOT)) {
+                // The snapshot file has checked the block that holds this field.
+                throw new NewerFormatException("the state in the snapshot", version, FormatVersions.SNAPSHOT);
+            }
+            if (version == 0) {
+                throw new IOException("the snapshot is damaged: it has format 0");
             }
             readRecords(data, records);
             int expected = (int) checksum.getValue();

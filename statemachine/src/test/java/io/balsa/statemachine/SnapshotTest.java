@@ -147,7 +147,7 @@ class SnapshotTest {
         bytes[11] = (byte) (FormatVersions.SNAPSHOT + 1);
 
         assertThatThrownBy(() -> new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes)))
-                .isInstanceOf(IOException.class)
+                .isInstanceOf(NewerFormatException.class)
                 .hasMessageContaining("format " + (FormatVersions.SNAPSHOT + 1));
     }
 
@@ -226,6 +226,6 @@ class SnapshotTest {
     private static void assertRefused(byte[] bytes, String what) {
         assertThatThrownBy(() -> new CoordinationStateMachine().restore(new ByteArrayInputStream(bytes)))
                 .as(what)
-                .isInstanceOf(IOException.class);
+                .isInstanceOfAny(IOException.class, NewerFormatException.class);
     }
 }

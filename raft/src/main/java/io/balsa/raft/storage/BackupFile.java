@@ -3,6 +3,7 @@ package io.balsa.raft.storage;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.DamagedRecordException;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
@@ -90,21 +91,24 @@ public final class BackupFile {
         }
         ByteBuffer numbers = ByteBuffer.wrap(start).position(8);
         short version = numbers.getShort();
+        int length = numbers.getInt();
+        byte[] text = length < 0 || length > MAX_ORIGIN_BYTES ? new byte[0] : input.readNBytes(length);
+        byte[] crc = input.readNBytes(4);
+        byte[] checked = ByteBuffer.allocate(START_BYTES + text.length)
+                .put(start)
+                .put(text)
+                .array();
+        boolean isIntact = text.length == length
+                && crc.length == 4
+                && ByteBuffer.wrap(crc).getInt() == Crc32c.of(checked, 0, checked.length);
+        if (isIntact) {
+            NewerDataException.check("the backup", version, VERSION);
+        }
         if (version != VERSION) {
             throw new DamagedRecordException("the backup has format " + version
                     + ", and this version of Balsa reads format " + VERSION + "; use a newer version");
         }
-        int length = numbers.getInt();
-        if (length < 0 || length > MAX_ORIGIN_BYTES) {
-            throw new DamagedRecordException("the backup is damaged at its beginning");
-        }
-        byte[] text = input.readNBytes(length);
-        byte[] crc = input.readNBytes(4);
-        byte[] checked =
-                ByteBuffer.allocate(START_BYTES + length).put(start).put(text).array();
-        if (text.length < length
-                || crc.length < 4
-                || ByteBuffer.wrap(crc).getInt() != Crc32c.of(checked, 0, checked.length)) {
+        if (!isIntact) {
             throw new DamagedRecordException("the backup is damaged at its beginning");
         }
         return Origin.decode(text);
@@ -113,7 +117,8 @@ public final class BackupFile {
     /**
      * Reads a backup from its beginning to its end, and checks all of it.
      *
-     * @throws DamagedRecordException if it is no backup, is damaged, or has a newer format; the message does not name the file
+     * @throws DamagedRecordException if it is no backup, or is damaged; the message does not name the file
+     * @throws NewerDataException if it has a newer format
      */
     public static BackupFile open(Path file) throws IOException, DamagedRecordException {
         return open(file, EncryptionKeys.NONE);

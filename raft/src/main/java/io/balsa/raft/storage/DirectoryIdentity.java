@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.NewerDataException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -122,10 +123,21 @@ final class DirectoryIdentity {
         }
     }
 
+    /** Throws {@link NewerDataException} if a newer version has written the directory. Reports no other fault. */
+    static void requireNotNewer(Path directory) {
+        Map<String, String> content = peek(directory);
+        String format = content.getOrDefault(FORMAT_KEY, "");
+        if (format.matches("[0-9]{1,9}") && IdentityFile.isWhole(content)) {
+            NewerDataException.check(
+                    "data directory " + directory, Integer.parseInt(format), FORMAT_VERSION_WITH_ENCRYPTION);
+        }
+    }
+
     private void checkIsWhole() {
         Path file = fileIn(directory);
         String format = content.get(FORMAT_KEY);
         if (format == null || !KNOWN_FORMATS.contains(format)) {
+            requireNotNewer(directory);
             throw DirectoryFailures.damaged(
                     directory,
                     file + " has format version " + format + ", but this version of Balsa reads only up to "

@@ -7,6 +7,7 @@ import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
@@ -111,6 +112,9 @@ public final class DirectoryOfNewCluster {
             // can't be used.
             DirectoryIdentity.create(directory, clusterId, nodeId, KeyUses.of(keys), storeIds.get(nodeId));
             DurableFiles.forceDirectory(directory.toAbsolutePath().getParent());
+        } catch (NewerDataException e) {
+            empty(directory);
+            throw e;
         } catch (IOException | StorageException e) {
             empty(directory);
             throw new DataDirectoryException(

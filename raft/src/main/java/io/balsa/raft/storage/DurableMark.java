@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -274,6 +275,7 @@ final class DurableMark implements AutoCloseable {
         if (source.getInt() != Crc32c.of(bytes, 0, length)) {
             return null;
         }
+        NewerDataException.check(file.toString(), version, VERSION);
         if (version != VERSION) {
             throw new StorageException(
                     file + " has format version " + version + ", but this version of Balsa reads " + VERSION);

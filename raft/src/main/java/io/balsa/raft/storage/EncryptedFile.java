@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
@@ -109,6 +110,7 @@ final class EncryptedFile {
             throw new SnapshotDamagedException("the checksum of the encryption's header does not match");
         }
         short version = header.getShort();
+        NewerDataException.check("the encrypted file", version, VERSION);
         if (version != VERSION) {
             throw new SnapshotDamagedException(
                     "its encryption has format version " + version + ", but this version of Balsa reads " + VERSION);

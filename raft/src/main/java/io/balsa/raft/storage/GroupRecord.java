@@ -4,6 +4,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.EntryBytes;
 import io.balsa.raft.port.GroupNames;
+import io.balsa.raft.port.NewerDataException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -138,6 +139,7 @@ sealed interface GroupRecord {
         ByteBuffer source = ByteBuffer.wrap(bytes);
         require(source.remaining() >= HEADER_BYTES, "a record of a group is shorter than its header");
         byte version = source.get();
+        NewerDataException.check("a record of a group", version, VERSION);
         require(
                 version == VERSION,
                 "a record of a group has format version " + version + ", but this version of Balsa reads " + VERSION);

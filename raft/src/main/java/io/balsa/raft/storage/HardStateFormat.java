@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,7 @@ public final class HardStateFormat {
         if (magic != MAGIC || source.getShort() != vote.length) {
             throw damaged(file, "it does not hold a term and vote");
         }
+        NewerDataException.check(file, version, VERSION);
         if (version != VERSION) {
             throw new StorageException(
                     file + " has format version " + version + ", but this version of Balsa reads " + VERSION);

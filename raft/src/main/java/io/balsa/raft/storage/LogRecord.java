@@ -4,6 +4,7 @@ import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.EntryBytes;
+import io.balsa.raft.port.NewerDataException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,7 @@ final class LogRecord {
         if (magic != MAGIC) {
             throw new DamagedRecordException("a record does not begin with the magic number of Balsa's log");
         }
+        NewerDataException.check("a record of the log", version, VERSION);
         if (version != VERSION && (version != VERSION_WITHOUT_LAG || lag != 0)) {
             throw new DamagedRecordException(
                     "a record has format version " + version + ", but this version of Balsa reads " + VERSION);

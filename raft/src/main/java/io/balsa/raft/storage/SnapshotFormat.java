@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.DamagedRecordException;
+import io.balsa.raft.port.NewerDataException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -92,6 +93,7 @@ final class SnapshotFormat {
         source.getInt();
         short version = source.getShort();
         short reserved = source.getShort();
+        NewerDataException.check("the snapshot file", version, VERSION);
         if (version != VERSION || reserved != 0) {
             throw new DamagedRecordException(
                     "it has format version " + version + ", but this version of Balsa reads " + VERSION);

@@ -77,6 +77,7 @@ public final class StoppedNode implements AutoCloseable {
      * notes list them. If the node's log is in a shared log, a note says so.
      */
     public LogReport verifyLog() {
+        DirectoryIdentity.requireNotNewer(directory);
         LogReport report = new LogVerifier(
                         directory.resolve(DataDirectory.LOG), DirectoryIdentity.peekIsOfGroups(directory))
                 .verify();
@@ -87,6 +88,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** Reads and checks all snapshots. */
     public SnapshotReport verifySnapshots() {
+        DirectoryIdentity.requireNotNewer(directory);
         return new SnapshotVerifier(
                         directory.resolve(DataDirectory.SNAPSHOTS),
                         directory.resolve(DataDirectory.LOG),

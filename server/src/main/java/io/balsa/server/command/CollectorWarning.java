@@ -16,7 +16,8 @@ final class CollectorWarning {
     private CollectorWarning() {}
 
     static void logIfSerial() {
-        if (ManagementFactory.getGarbageCollectorMXBeans().stream().anyMatch(bean -> bean.getName().equals(SERIAL))
+        if (ManagementFactory.getGarbageCollectorMXBeans().stream()
+                        .anyMatch(bean -> bean.getName().equals(SERIAL))
                 && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                                 .getVMOption("UseSerialGC")
                                 .getOrigin()

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import ch.qos.logback.classic.Level;
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.NewerDataException;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.audit.AuditLog;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -91,6 +93,7 @@ public final class ServeCommand implements Callable<Integer> {
         long beganNanos = System.nanoTime();
         ServerConfig config = ServerConfig.read(file);
         setLog(config.monitoring());
+        CollectorWarning.logIfSerial();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         try (Signals signals = Signals.handle(signal -> stop(stopped, signal));
                 Monitoring monitoring = NodeStart.openMonitoring(config);
@@ -114,8 +117,7 @@ public final class ServeCommand implements Callable<Integer> {
                             .get();
                 }
             } catch (ExecutionException e) {
-                throw new CommandFailure(
-                        ExitCode.NODE_HALTED, "node " + config.nodeId() + " halted: " + reason(e.getCause()), e);
+                throw halted(config, e);
             } finally {
                 closeInTime(node);
             }
@@ -211,6 +213,14 @@ public final class ServeCommand implements Callable<Integer> {
                 config.logging(),
                 Level.toLevel(
                         isTyped ? logLevel.name() : config.logging().level().orElse(logLevel.name())));
+    }
+
+    private static CommandFailure halted(ServerConfig config, ExecutionException failure) {
+        Optional<NewerDataException> newer = NewerDataException.in(failure);
+        return new CommandFailure(
+                newer.isPresent() ? ExitCode.DATA_NEWER : ExitCode.NODE_HALTED,
+                "node " + config.nodeId() + " halted: " + reason(newer.isPresent() ? newer.get() : failure.getCause()),
+                failure);
     }
 
     private static String reason(Throwable cause) {

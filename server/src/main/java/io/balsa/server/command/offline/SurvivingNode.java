@@ -19,7 +19,6 @@ import io.balsa.raft.storage.SnapshotEncoder;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
-import io.balsa.statemachine.NewerFormatException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -111,8 +110,6 @@ final class SurvivingNode {
                             directory + " has no entries, so there is nothing to recover from it"));
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
-        } catch (NewerFormatException e) {
-            throw new CommandFailure(ExitCode.DATA_DIRECTORY_DAMAGED, e.getMessage(), e);
         } catch (StorageException e) {
             throw unusable(e.getMessage(), e);
         }

@@ -20,6 +20,8 @@ public final class MemoryBudget {
     /** Enough for a few of the largest requests or responses. */
     private static final long MIN_TRANSFER_BYTES = 4 << 20;
 
+    private static final long MIN_RESULT_BYTES = 3 << 20;
+
     /** What memory is used for. */
     public enum Use {
         /** The replicated state, with stored results and prepared transactions. */
@@ -95,6 +97,11 @@ public final class MemoryBudget {
     /** How far a state may exceed its limit, in bytes: see {@link Use#RESERVE}. */
     public static long reserveBytes(long stateBytes) {
         return stateBytes / 16 * 7;
+    }
+
+    /** The part of the reserve that is for stored results, in bytes. Half of it holds the largest result. */
+    public static long resultBytes(long stateBytes) {
+        return Math.max(MIN_RESULT_BYTES, stateBytes / 32 * 3);
     }
 
     /**

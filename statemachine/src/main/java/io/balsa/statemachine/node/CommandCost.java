@@ -23,7 +23,7 @@ import java.util.function.ToIntFunction;
  */
 record CommandCost(long stateBytes, long resultBytes, long session, long sequence, long acknowledged) {
     /** The heap of a session, lock, key, counter, arrival, or step of a prepared transaction, with a small result. */
-    private static final int OBJECT_BYTES = 512;
+    private static final int OBJECT_BYTES = 768;
 
     /** The heap of an entry in the metadata of a service instance. */
     private static final int METADATA_BYTES = 160;
@@ -38,7 +38,10 @@ record CommandCost(long stateBytes, long resultBytes, long session, long sequenc
      * @param maxValueBytes gives an upper bound of the size of a key's value
      */
     static CommandCost of(byte[] command, ToIntFunction<String> maxValueBytes) {
-        long stateBytes = OBJECT_BYTES + (long) command.length;
+        // Names are kept as strings, which may take twice their size in UTF-8.
+        long stateBytes = OBJECT_BYTES
+                + (long) command.length
+                + Math.min(command.length, StateLimit.HOLDER_DATA_BYTES.value() + StateLimit.NAME_BYTES.value());
         long session = 0;
         long sequence = 0;
         long acknowledged = 0;
@@ -109,6 +112,7 @@ record CommandCost(long stateBytes, long resultBytes, long session, long sequenc
         long bytes = (long) actions.size() * OBJECT_BYTES;
         for (Action action : actions) {
             bytes += action.hasRegisterService() ? objectBytesOf(action.getRegisterService()) : 0;
+            bytes += action.hasAcquireLock() || action.hasUpdateCounter() ? action.getSerializedSize() : 0;
         }
         return bytes;
     }
@@ -116,8 +120,8 @@ record CommandCost(long stateBytes, long resultBytes, long session, long sequenc
     /** An instance is in the registry and in the history of its events. */
     private static long objectBytesOf(RegisterService register) {
         return OBJECT_BYTES
-                + register.getSerializedSize()
-                + 2L * register.getInstance().getMetadataCount() * METADATA_BYTES;
+                + 3L * register.getSerializedSize()
+                + (long) register.getInstance().getMetadataCount() * METADATA_BYTES;
     }
 
     private static long readBytesOf(Command command, ToIntFunction<String> maxValueBytes) {

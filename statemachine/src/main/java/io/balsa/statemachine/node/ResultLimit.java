@@ -12,9 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe.
  */
 final class ResultLimit {
-    /** Half of it holds the largest result. */
-    private static final long MIN_BYTES = 3 << 20;
-
     private static final int MAX_WAITING_SESSIONS = 10_000;
 
     /**
@@ -22,11 +19,6 @@ final class ResultLimit {
      * outdated.
      */
     private final Map<Long, Long> acknowledged = new ConcurrentHashMap<>();
-
-    /** The reserve for results beside a state with this limit. */
-    static long reserveBytes(long maxStateBytes) {
-        return Math.max(MIN_BYTES, maxStateBytes / 32 * 3);
-    }
 
     /**
      * Decides on a command. Must see all commands, since any of them may acknowledge results.

@@ -125,7 +125,7 @@ final class StateSizeLimit {
         long pendingResults = inFlight.resultBytes();
         HeapUse use = state.heapUse();
         Limit limit = smallestLimit();
-        long resultReserve = ResultLimit.reserveBytes(limit.bytes());
+        long resultReserve = MemoryBudget.resultBytes(limit.bytes());
         long resultsSoon = use.results() + pendingResults;
         if (!results.admits(cost, resultsSoon, resultReserve)) {
             return busy("the results that clients have not acknowledged fill the " + mebibytes(resultReserve)
@@ -163,8 +163,9 @@ final class StateSizeLimit {
     private static long allowedExcess(
             Set<Command.OperationCase> operations, boolean isSmall, long addedBytes, HeapUse use, long limitBytes) {
         return operations.stream()
-                .filter(operation -> !isWithinItsReserve(operation, addedBytes, use, limitBytes))
-                .mapToLong(operation -> excessOf(operation, isSmall, limitBytes))
+                .mapToLong(operation -> isWithinItsReserve(operation, addedBytes, use, limitBytes)
+                        ? excessWithinReserveOf(operation, limitBytes)
+                        : excessOf(operation, isSmall, limitBytes))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
@@ -217,6 +218,13 @@ final class StateSizeLimit {
         return used + addedBytes <= limitBytes / SHARE_OF_RESERVE;
     }
 
+    /** Each change of an instance adds to the history of services, so these commands may take more than the instances' reserve. */
+    private static long excessWithinReserveOf(Command.OperationCase operation, long limitBytes) {
+        return operation == Command.OperationCase.REGISTER_SERVICE
+                ? MemoryBudget.reserveBytes(limitBytes)
+                : Long.MAX_VALUE;
+    }
+
     /** How far a command may exceed the limit. */
     private static long excessOf(Command.OperationCase operation, boolean isSmall, long limitBytes) {
         return switch (operation) {
@@ -227,7 +235,6 @@ final class StateSizeLimit {
                     CANCEL_ACQUIRE,
                     LEAVE_BARRIER,
                     DEREGISTER_SERVICE,
-                    REPORT_CHECK,
                     DELETE,
                     DELETE_KEYS,
                     FINISH_PARTS,
@@ -238,6 +245,8 @@ final class StateSizeLimit {
                     // Users have a small limit of their own.
                     CHANGE_ACCESS,
                     OPERATION_NOT_SET -> Long.MAX_VALUE;
+            // It adds to the history of services.
+            case REPORT_CHECK -> MemoryBudget.reserveBytes(limitBytes);
             case OPEN_SESSION -> limitBytes / SHARE_FOR_SESSIONS;
             case REGISTER_SERVICE -> isSmall ? limitBytes / SHARE_FOR_SERVICES : 0;
             case ACQUIRE_LOCK,

@@ -12,6 +12,8 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.PeerDirectory;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.HeapUse;
+import io.balsa.statemachine.RandomLogs;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.CompareAndSet;
@@ -20,6 +22,8 @@ import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.KeepAlive;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Put;
+import io.balsa.statemachine.proto.RegisterService;
+import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.Transact;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -37,6 +41,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader's gate before a log that is applied only when the test says so, which makes all admitted commands concurrent. */
@@ -45,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdmissionTest {
     private static final int MIB = 1 << 20;
     private static final long MAX_STATE_BYTES = 8 * MIB;
-    private static final long RESULT_BYTES = ResultLimit.reserveBytes(MAX_STATE_BYTES);
+    private static final long RESULT_BYTES = MemoryBudget.resultBytes(MAX_STATE_BYTES);
 
     /** Gives the gate its role and term, and gets no commands. */
     private static TestCluster leader;
@@ -168,6 +173,40 @@ class AdmissionTest {
         bystander.run(keepAlive());
     }
 
+    @ParameterizedTest
+    @MethodSource("io.balsa.statemachine.Seeds#all")
+    void noCommandTakesMoreThanItsCost(long seed) {
+        for (LogEntry entry : RandomLogs.of(seed, 1_000)) {
+            CommandCost cost = CommandCost.of(entry.payload(), machine::maxValueBytesOf);
+            long before = admittedBytes();
+            boolean endsSomething = machine.nextDeadlineMillis() <= entry.timeMillis();
+
+            machine.apply(entry);
+
+            if (!endsSomething) {
+                assertThat(admittedBytes() - before)
+                        .as("entry %d", entry.index())
+                        .isLessThanOrEqualTo(cost.stateBytes() + cost.resultBytes());
+            }
+        }
+    }
+
+    @Test
+    void theHistoryOfOneServiceThatKeepsChangingStaysWithinTheReserve() {
+        Client client = new Client();
+        for (int i = 0; i < 300; i++) {
+            ServiceInstance.Builder instance =
+                    ServiceInstance.newBuilder().setName("web").setId("1").setAddress("x".repeat(60_000) + i);
+            client.number(Command.newBuilder()
+                            .setRegisterService(RegisterService.newBuilder().setInstance(instance)))
+                    .send();
+            applyAll();
+        }
+
+        assertThat(machine.heapUse().all())
+                .isBetween(MAX_STATE_BYTES, MAX_STATE_BYTES + MemoryBudget.reserveBytes(MAX_STATE_BYTES));
+    }
+
     @Test
     void aLeaderThatHasNotAppliedItsOwnTermAdmitsLittle() {
         Attempt first = new Attempt(null, 0, put("a", MIB).setVersion(FormatVersions.WITHOUT_SESSION));
@@ -187,6 +226,18 @@ class AdmissionTest {
         memory.share(MemoryBudget.Use.MAPS).charge(MAX_STATE_BYTES - MIB / 2);
 
         assertThat(client.number(put("large", MIB)).send().getNow(null)).isInstanceOf(ClientResponse.NoRoom.class);
+    }
+
+    /** The state without the history of services and the users, which have fixed limits. */
+    private long admittedBytes() {
+        HeapUse use = machine.heapUse();
+        return use.sessions()
+                + use.locks()
+                + use.counters()
+                + use.services()
+                + use.keys()
+                + use.results()
+                + use.prepared();
     }
 
     private CompletableFuture<ClientResponse> append(ClientRequest request) {

@@ -1,0 +1,54 @@
+package io.balsa.server.limits;
+
+import static io.balsa.server.limits.RequestLimits.putOf;
+
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.access.Grant;
+import io.balsa.statemachine.access.Right;
+import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.StateClient;
+import io.balsa.transaction.saga.Saga;
+import io.balsa.transaction.saga.Sagas;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** The rows of the Java client, of sagas and of users. The loads find out where the code has those limits that are no public constants. */
+final class FeatureLimits {
+    static final List<Limit> ALL = List.of(
+            Limit.of("commands of one session in flight", budget -> 512).java((trial, limit) -> {
+                trial.acceptsAll((int) limit, (int) limit, i -> putOf(trial, trial.name(i), 1));
+                trial.flood(10_000, "there may be " + limit + ",", i -> putOf(trial, trial.name(i), 1));
+            }),
+            Limit.of("name of a saga or step, in UTF-8", budget -> 64)
+                    .java((trial, limit) -> trial.boundary(limit, "64", n -> start(trial, "n".repeat(n), "1", ""))),
+            Limit.of("id of a saga, in UTF-8", budget -> 256)
+                    .java((trial, limit) -> trial.boundary(limit, "256", n -> start(trial, "id", "i".repeat(n), ""))),
+            Limit.of("input of a saga", budget -> 64 << 10)
+                    .java((trial, limit) ->
+                            trial.boundary(limit, "65536", n -> start(trial, "input", "" + n, "x".repeat(n)))),
+            Limit.of("users, roles and tokens", StateLimit.ACCESS_BYTES).java((trial, limit) -> {
+                StateClient client = StateClient.connect(
+                        trial.cluster().addresses(),
+                        SessionOptions.builder().requestTimeout(trial.timeout()).build());
+                trial.keep(client::close);
+                List<Grant> grants = IntStream.range(0, 100)
+                        .mapToObj(i -> new Grant(Right.READ, trial.name(i, 512)))
+                        .toList();
+                int roles = trial.fill(1, "users, roles and tokens", i -> {
+                    client.users().addRole("role" + i, grants);
+                    return CompletableFuture.completedFuture(null);
+                });
+                trial.atEnd(() ->
+                        IntStream.range(0, roles).forEach(i -> client.users().removeRole("role" + i)));
+            }));
+
+    private FeatureLimits() {}
+
+    private static CompletableFuture<?> start(Trial trial, String name, String id, String input) {
+        Saga<String> saga = Saga.named(name).finalStep("only", call -> {}).build();
+        Sagas sagas = Sagas.on(trial.session(), saga);
+        trial.keep(sagas::close);
+        return sagas.startAsync(saga, id, input);
+    }
+}

@@ -57,6 +57,8 @@ class Soak {
             // Each sample forces a full collection, and the machine may have other work.
             cluster.addConfiguration("network:\n  election_timeout: 3s\n");
             cluster.startAll();
+            // A new cluster needs all of its nodes once, so none may be killed before it works.
+            cluster.put("start", "");
             try (clients) {
                 new JavaLoad(cluster, clients, ledger, directory).start();
                 new HttpLoad(cluster, clients, ledger).start();

@@ -12,6 +12,7 @@
  * <tr><td>how a client sends its requests<td>{@link io.balsa.raft.network.NettyRaftService}, {@link
  *     io.balsa.raft.network.ServerConnection}; a short command its first ones: {@link io.balsa.raft.network.PlainRaftService}
  * <tr><td>which servers and clients may connect<td>{@link io.balsa.raft.network.PeerGate}, {@link io.balsa.raft.network.ClientGate}
+ * <tr><td>how much memory clients may use, and how many may connect<td>{@link io.balsa.raft.network.ClientCapacity}
  * <tr><td>which user a client is<td>{@link io.balsa.raft.network.ClientIdentities}
  * <tr><td>the bytes of a message<td>{@link io.balsa.raft.network.PeerCodec} and {@link io.balsa.raft.network.ClientCodec}, with the files in
  *     {@code src/main/proto}

@@ -41,6 +41,9 @@ final class HttpEvents implements EventStream {
     /** A watch that is refused fails before this. */
     private static final long FIRST_HEARTBEAT_MILLIS = 200;
 
+    /** A list that is too large is rejected only after it has been measured, so the first heartbeat waits up to 5 seconds for it. */
+    private static final int MAX_POSTPONEMENTS = 24;
+
     /** The same as {@code Retry-After}. */
     private static final long RETRY_MILLIS = 1_000;
 
@@ -60,6 +63,7 @@ final class HttpEvents implements EventStream {
     private final AtomicReference<Allowance.Hold> credit = new AtomicReference<>();
 
     private volatile boolean isOver;
+    private volatile boolean isListing;
     private volatile Runnable check = () -> {};
 
     // Used on the network thread.
@@ -84,17 +88,25 @@ final class HttpEvents implements EventStream {
 
     /** Called when the watch has begun. */
     void begin() {
-        long intervalMillis = call.limits().heartbeat().toMillis();
-        onNetwork(() -> {
-            if (!isOver) {
-                heartbeat = context.executor()
-                        .scheduleAtFixedRate(
-                                this::beat,
-                                Math.min(FIRST_HEARTBEAT_MILLIS, intervalMillis),
-                                intervalMillis,
-                                TimeUnit.MILLISECONDS);
-            }
-        });
+        onNetwork(() -> scheduleFirstBeat(MAX_POSTPONEMENTS));
+    }
+
+    private void scheduleFirstBeat(int postponements) {
+        long delayMillis =
+                Math.min(FIRST_HEARTBEAT_MILLIS, call.limits().heartbeat().toMillis());
+        if (!isOver) {
+            heartbeat = context.executor().schedule(() -> firstBeat(postponements), delayMillis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void firstBeat(int postponements) {
+        if (isListing && !isBegun && postponements > 0) {
+            scheduleFirstBeat(postponements - 1);
+        } else {
+            heartbeat = context.executor()
+                    .scheduleAtFixedRate(
+                            this::beat, 0, call.limits().heartbeat().toMillis(), TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Runs a check with each heartbeat, on the network thread. */
@@ -150,6 +162,7 @@ final class HttpEvents implements EventStream {
 
     @Override
     public <T> T withCapacity(long bytes, Supplier<T> work) {
+        isListing = true;
         Allowance.Hold hold = reserve(bytes).join();
         try {
             return work.get();

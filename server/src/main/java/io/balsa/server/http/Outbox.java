@@ -17,7 +17,7 @@ import java.util.Queue;
 // A connection that can't be closed is closed already.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Outbox {
-    /** A client that holds no more than this keeps nobody waiting, and has the full timeout. */
+    /** A client that holds no more than this keeps no other waiting, and has the full timeout. */
     static final long MODEST_BYTES = 32 << 10;
 
     /** Then the other connections get their turn. */

@@ -113,7 +113,7 @@ class RollingUpgradeIT {
         cluster.stop(mistaken).succeeded();
         cluster.downgrade(mistaken, released);
         cluster.launch(mistaken);
-        assertThat(cluster.awaitEnd(mistaken).err()).contains("update this server");
+        assertThat(cluster.awaitEnd(mistaken).err()).contains("this version of Balsa knows only");
         cluster.cli("kv", "put", "offer", "today", "--ttl", "1h", "--timeout", "2m")
                 .succeeded();
 

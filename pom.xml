@@ -412,10 +412,11 @@
               </goals>
               <configuration>
                 <exportAntProperties>true</exportAntProperties>
-                <target>
+                <target xmlns:if="ant:if">
+                  <available file="${project.basedir}/../.git" property="balsa.is.clone"/>
                   <!-- Names the repository, since unpacked sources may lie inside another one. -->
                   <exec executable="git" outputproperty="balsa.git" errorproperty="balsa.git.error" resultproperty="balsa.git.result"
-                        failifexecutionfails="false">
+                        failifexecutionfails="false" if:set="balsa.is.clone">
                     <arg value="--git-dir=${project.basedir}/../.git"/>
                     <arg line="log -1"/>
                     <arg value="--format=%ci %H"/>

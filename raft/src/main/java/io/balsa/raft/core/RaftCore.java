@@ -101,15 +101,16 @@ public final class RaftCore {
     }
 
     /**
-     * The configuration for the transport, which rejects removed servers. It is {@link #configuration()}, but the joint
-     * configuration until its successor is known to be committed: until then, an outgoing voter may be the only server that
-     * can win an election (thesis, section 4.2.2).
+     * The configuration for the transport, which rejects removed servers. It is {@link #configuration()}, but the previous
+     * one while a removal is not known to be committed. Until then the removed server may be the only one that can win an
+     * election (thesis, section 4.2.2), or another leader may have dropped the removal and promoted it.
      */
     public Configuration transportConfiguration() {
         RaftLog log = server.log;
-        boolean isEndingJoint = log.configurationIndex() > log.commitIndex()
-                && log.configurationBefore().isJoint();
-        return isEndingJoint ? log.configurationBefore() : log.configuration();
+        boolean isRemoving = log.configurationIndex() > log.commitIndex()
+                && log.configuration().removed().size()
+                        > log.configurationBefore().removed().size();
+        return isRemoving ? log.configurationBefore() : log.configuration();
     }
 
     /** Whether this server was removed from the group and knows that the removal is committed. */

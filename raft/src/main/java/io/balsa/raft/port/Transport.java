@@ -31,7 +31,7 @@ public interface Transport extends AutoCloseable {
     /**
      * Tells the transport the members of the group. Called with the configuration with which a server starts, and with each
      * later one, even if a configuration was never committed and an older one is in effect again. The configuration
-     * that removes a voter comes only when it is known to be committed, since the group may need that voter until then.
+     * that removes a server comes only when it is known to be committed, since the group may need that server until then.
      *
      * <p>The transport reaches members at their addresses in the configuration, or at configured ones. It refuses removed
      * servers after a while. Until then they may still learn of their removal.

@@ -59,6 +59,12 @@ class EveryMajorityRandomTest {
         }
     }
 
+    /** n1 has an uncommitted removal of the learner n4. A later leader promoted n4, which now needs the vote of n1. */
+    @Test
+    void aLearnerWhoseRemovalWasDroppedIsElected() {
+        search(80_270, 1, Integer.MAX_VALUE, EveryMajorityRandomTest::isFromRemovedServer);
+    }
+
     @Test
     void theSearchFindsLearnersThatNeverCampaign() {
         assertFinds(

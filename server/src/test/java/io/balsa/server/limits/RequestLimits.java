@@ -95,14 +95,15 @@ final class RequestLimits {
                             .services()
                             .registerAsync(ServiceInstance.of(trial.name("web"), "1", "host", 80)
                                     .withMetadata(Map.of("text", "x".repeat(near(limit, past)))))))
-                    .http((trial, limit) -> trial.boundary(
-                            0,
-                            "400 .*65536 bytes",
-                            past -> trial.http(
-                                    "PUT",
-                                    "/v1/service?id=1&name=" + trial.name("web"),
-                                    "{\"address\":\"host\",\"port\":80,\"ttl\":\"1h\",\"metadata\":{\"text\":\""
-                                            + "x".repeat(near(limit, past)) + "\"}}"))),
+                    .http((trial, limit) -> {
+                        String path = "/v1/service?id=1&name=" + trial.name("web");
+                        String body = "{\"address\":\"host\",\"port\":80,\"ttl\":\"1h\",\"metadata\":{\"text\":\"";
+                        trial.atEnd(() -> trial.http("DELETE", path, "").join());
+                        trial.boundary(
+                                0,
+                                "400 .*65536 bytes",
+                                past -> trial.http("PUT", path, body + "x".repeat(near(limit, past)) + "\"}}"));
+                    }),
             Limit.of("conditions of a transaction", StateLimit.TRANSACTION_CONDITIONS)
                     .java((trial, limit) -> trial.boundary(
                             limit,

@@ -109,6 +109,7 @@ final class StateLimits {
                     .alsoFor(StateLimit.HOLDERS_AND_WAITERS)
                     .java((trial, limit) -> {
                         RawSession session = trial.rawSession();
+                        addBallast(trial);
                         trial.fill(WINDOW, STATE_FULL, i -> {
                             Command.Builder command = waitFor(trial.name(i / 5_000), i);
                             command.getAcquireLockBuilder().setData("x".repeat(1_000));
@@ -143,6 +144,7 @@ final class StateLimits {
                     .alsoFor(StateLimit.BARRIER_ARRIVALS)
                     .java((trial, limit) -> {
                         RawSession session = trial.rawSession();
+                        addBallast(trial);
                         trial.fill(
                                 WINDOW,
                                 STATE_FULL + "|100000 barriers",
@@ -168,6 +170,7 @@ final class StateLimits {
             Limit.of("decisions that other clusters have not applied", StateLimit.DECISIONS)
                     .java((trial, limit) -> {
                         Parts parts = new Parts(trial);
+                        addBallast(trial);
                         trial.fill(WINDOW, STATE_FULL + "|not finished", i -> parts.decide(i, 20));
                     }));
 
@@ -180,7 +183,13 @@ final class StateLimits {
         return ServiceInstance.of(trial.name("web"), "" + number, "host", 80).withMetadata(metadata);
     }
 
+    /** Takes most of the state with a few values, so that a load of single small commands fills it soon. */
+    private static void addBallast(Trial trial) {
+        trial.acceptsAll(65, 4, i -> putOf(trial, trial.name("ballast" + i), MIB));
+    }
+
     private static void fillWithSessions(Trial trial) {
+        addBallast(trial);
         Queue<RawSession> sessions = new ConcurrentLinkedQueue<>();
         trial.atEnd(() ->
                 trial.acceptsAll(sessions.size(), WINDOW, i -> sessions.remove().close()));

@@ -212,7 +212,9 @@ final class CommandWindow {
     RequestException refusal(String what, boolean isUpkeep, int size) {
         lock.lock();
         try {
-            boolean isOfBytes = !isUpkeep && size > 0 && (bytes + size > byteLimit || hasNumber(false));
+            boolean isOfBytes = !isUpkeep
+                    && size > 0
+                    && (bytes + size > byteLimit || (hasNumber(false) && !valueWaiters.isEmpty()));
             String limit = isOfBytes
                     ? "their values may have " + (byteLimit >> 20) + " MiB together"
                     : "there may be " + (isUpkeep ? upkeepLimit : commandLimit)

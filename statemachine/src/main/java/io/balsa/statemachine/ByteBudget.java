@@ -2,8 +2,12 @@ package io.balsa.statemachine;
 
 /** Counts the bytes that many owners use together, to limit their sum. */
 final class ByteBudget {
+    /** A result with one small value. */
+    private static final int SMALL_BYTES = LargeValues.SMALL_BYTES + 128;
+
     private final long maxBytes;
     private long usedBytes;
+    private long largeBytes;
     private int uses;
 
     ByteBudget(long maxBytes) {
@@ -12,11 +16,13 @@ final class ByteBudget {
 
     void use(long bytes) {
         usedBytes += bytes;
+        largeBytes += bytes > SMALL_BYTES ? bytes : 0;
         uses++;
     }
 
     void giveBack(long bytes) {
         usedBytes -= bytes;
+        largeBytes -= bytes > SMALL_BYTES ? bytes : 0;
         uses--;
     }
 
@@ -26,6 +32,11 @@ final class ByteBudget {
 
     long usedBytes() {
         return usedBytes;
+    }
+
+    /** The bytes of the uses that are larger than a result with one small value. */
+    long largeBytes() {
+        return largeBytes;
     }
 
     /** The number of uses that were not given back. */

@@ -116,6 +116,7 @@ final class CoordinationState {
                 keyValues.table().history().heapBytes(),
                 keyValues.heapBytes(),
                 sessions.heapBytes() - sessions.heapBytesWithoutResults(),
+                sessions.resultBudget().largeBytes(),
                 groupTransactions.heapBytes());
     }
 

@@ -12,6 +12,7 @@ package io.balsa.statemachine;
  * @param history earlier values of keys, which this server stores for reads and watches. It has a limit of its own, so it refuses no command
  * @param keys of the state, keys and their values
  * @param results of the state, the results that are stored until their clients acknowledge them
+ * @param largeResults of these, the ones with more than one small value
  * @param prepared of the state, unfinished transactions over several groups
  */
 public record HeapUse(
@@ -23,10 +24,11 @@ public record HeapUse(
         long history,
         long keys,
         long results,
+        long largeResults,
         long prepared) {
 
     /** An estimate that does not show keys, results and prepared transactions separately. */
     public HeapUse(long all, long sessions, long locks, long counters, long services, long history) {
-        this(all, sessions, locks, counters, services, history, 0, 0, 0);
+        this(all, sessions, locks, counters, services, history, 0, 0, 0, 0);
     }
 }

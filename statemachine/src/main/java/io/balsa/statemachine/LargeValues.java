@@ -1,8 +1,9 @@
 package io.balsa.statemachine;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The sizes of the large values by key, present and prepared ones. A leader bounds the result of a command by them before it proposes it.
@@ -13,7 +14,7 @@ final class LargeValues {
     /** Values up to this size are not tracked. */
     static final int SMALL_BYTES = 4 << 10;
 
-    private final Map<String, Integer> bytesByKey = new ConcurrentHashMap<>();
+    private final Map<String, Integer> bytesByKey = Collections.synchronizedMap(new HashMap<>());
 
     /** @param sign 1 for a value that is added, -1 for one that is removed */
     void count(byte[] key, int valueBytes, int sign) {

@@ -1,6 +1,8 @@
 package io.balsa.statemachine.node;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.proto.Action;
@@ -8,7 +10,10 @@ import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.RegisterService;
 import io.balsa.statemachine.proto.Transact;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -16,12 +21,19 @@ import java.util.function.ToIntFunction;
  * then stored as a result, or create many objects.
  *
  * @param stateBytes what it may add to the state, with a small result
- * @param resultBytes what the values that it reads may add to its result
+ * @param resultBytes what the values that it reads may add to its result, if that is more than one small value
+ * @param largeWrites the sizes of the large values that it may write, by key
  * @param session 0 if it has none
  * @param sequence its number in the session
  * @param acknowledged the last number whose result the client has acknowledged
  */
-record CommandCost(long stateBytes, long resultBytes, long session, long sequence, long acknowledged) {
+record CommandCost(
+        long stateBytes,
+        long resultBytes,
+        Map<String, Integer> largeWrites,
+        long session,
+        long sequence,
+        long acknowledged) {
     /** The heap of a session, lock, key, counter, arrival, or step of a prepared transaction, with a small result. */
     private static final int OBJECT_BYTES = 768;
 
@@ -61,17 +73,45 @@ record CommandCost(long stateBytes, long resultBytes, long session, long sequenc
                     }
                 }
             }
-            long resultBytes = 0;
-            if (isComposite) {
-                Command parsed = Command.parseFrom(command);
-                stateBytes += objectBytesOf(parsed);
-                resultBytes = readBytesOf(parsed, key -> Math.max(command.length, maxValueBytes.applyAsInt(key)));
+            if (!isComposite && command.length <= StateSizeLimit.SMALL_BYTES) {
+                return new CommandCost(stateBytes, 0, Map.of(), session, sequence, acknowledged);
             }
-            return new CommandCost(stateBytes, resultBytes, session, sequence, acknowledged);
+            Command parsed = parse(command);
+            Map<String, Integer> largeWrites = largeWritesOf(parsed);
+            long readBytes = readBytesOf(
+                    parsed, key -> Math.max(largeWrites.getOrDefault(key, 0), maxValueBytes.applyAsInt(key)));
+            long resultBytes = readBytes > StateSizeLimit.SMALL_BYTES ? OBJECT_BYTES + readBytes : 0;
+            stateBytes += objectBytesOf(parsed) + (resultBytes == 0 ? readBytes : 0);
+            return new CommandCost(stateBytes, resultBytes, largeWrites, session, sequence, acknowledged);
         } catch (IOException e) {
             // The state machine rejects it, which adds nothing.
-            return new CommandCost(0, 0, 0, 0, 0);
+            return new CommandCost(0, 0, Map.of(), 0, 0, 0);
         }
+    }
+
+    /** Parses a command without copying its values. */
+    static Command parse(byte[] command) throws IOException {
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(command).newCodedInput();
+        input.enableAliasing(true);
+        return Command.parseFrom(input);
+    }
+
+    private static Map<String, Integer> largeWritesOf(Command command) {
+        Map<String, Integer> writes = new HashMap<>();
+        BiConsumer<String, ByteString> write = (key, value) -> {
+            if (value.size() > StateSizeLimit.SMALL_BYTES) {
+                writes.merge(key, value.size(), Math::max);
+            }
+        };
+        write.accept(command.getPut().getKey(), command.getPut().getValue());
+        write.accept(
+                command.getCompareAndSet().getKey(), command.getCompareAndSet().getNewValue());
+        Transact transaction = transactionOf(command);
+        for (List<Action> actions : List.of(transaction.getThenList(), transaction.getOtherwiseList())) {
+            actions.forEach(action ->
+                    write.accept(action.getPut().getKey(), action.getPut().getValue()));
+        }
+        return writes;
     }
 
     private static boolean isComposite(int field) {
@@ -86,7 +126,7 @@ record CommandCost(long stateBytes, long resultBytes, long session, long sequenc
     }
 
     /** The transaction in a command; an empty one if it has none. */
-    static Transact transactionOf(Command command) {
+    private static Transact transactionOf(Command command) {
         return switch (command.getOperationCase()) {
             case PREPARE_PART -> command.getPreparePart().getPart();
             case COMMIT_PARTS -> command.getCommitParts().getPart();

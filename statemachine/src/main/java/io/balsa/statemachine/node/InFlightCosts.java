@@ -1,31 +1,40 @@
 package io.balsa.statemachine.node;
 
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The sum of the costs of the commands that a leader has admitted and not yet applied. Thread-safe. */
 final class InFlightCosts {
     private final AtomicLong stateBytes = new AtomicLong();
     private final AtomicLong resultBytes = new AtomicLong();
+    private final Map<String, Writes> largeWrites = new ConcurrentHashMap<>();
 
-    /** The number of large commands, by the exponent of the next power of two of their size. */
-    private final AtomicIntegerArray largeCommands = new AtomicIntegerArray(Integer.SIZE);
-
-    void add(CommandCost cost, int commandBytes) {
-        change(cost, commandBytes, 1);
+    /** The large values that are being written to one key. */
+    private record Writes(int count, int maxBytes) {
+        /** Null if no write is left. */
+        Writes plus(Writes other) {
+            return count + other.count == 0
+                    ? null
+                    : new Writes(count + other.count, Math.max(maxBytes, other.maxBytes));
+        }
     }
 
-    void remove(CommandCost cost, int commandBytes) {
-        change(cost, commandBytes, -1);
+    void add(CommandCost cost) {
+        change(cost, 1);
     }
 
-    private void change(CommandCost cost, int commandBytes, int sign) {
+    void remove(CommandCost cost) {
+        change(cost, -1);
+    }
+
+    private void change(CommandCost cost, int sign) {
         stateBytes.addAndGet(sign * cost.stateBytes());
         if (cost.resultBytes() > 0) {
             resultBytes.addAndGet(sign * cost.resultBytes());
         }
-        if (commandBytes > StateSizeLimit.SMALL_BYTES) {
-            largeCommands.addAndGet(Integer.SIZE - Integer.numberOfLeadingZeros(commandBytes - 1), sign);
+        if (!cost.largeWrites().isEmpty()) {
+            cost.largeWrites().forEach((key, bytes) -> largeWrites.merge(key, new Writes(sign, bytes), Writes::plus));
         }
     }
 
@@ -37,13 +46,9 @@ final class InFlightCosts {
         return resultBytes.get();
     }
 
-    /** An upper bound of the size of any value that these commands write. */
-    int maxValueBytes() {
-        for (int exponent = Integer.SIZE - 2; 1 << exponent > StateSizeLimit.SMALL_BYTES; exponent--) {
-            if (largeCommands.get(exponent) > 0) {
-                return 1 << exponent;
-            }
-        }
-        return StateSizeLimit.SMALL_BYTES;
+    /** An upper bound of the large values that these commands write to a key; 0 if they write none. */
+    int maxValueBytesOf(String key) {
+        Writes writes = largeWrites.get(key);
+        return writes == null ? 0 : writes.maxBytes();
     }
 }

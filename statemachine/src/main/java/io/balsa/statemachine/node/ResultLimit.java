@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps the results that sessions store for retries within their reserve.
+ * Keeps the large results that sessions store for retries within their reserve. Small ones count as state.
  *
  * <p>A client acknowledges results only in order. If later results of many sessions filled the reserve, their earlier commands could never
  * run, and nothing would be acknowledged. So half of the reserve is only for commands whose predecessors are all acknowledged.
@@ -23,7 +23,7 @@ final class ResultLimit {
     /**
      * Decides on a command. Must see all commands, since any of them may acknowledge results.
      *
-     * @param bytesSoon the results that are stored, and those of the commands in flight including this one
+     * @param bytesSoon the large results that are stored, and those of the commands in flight including this one
      */
     boolean admits(CommandCost cost, long bytesSoon, long reserveBytes) {
         if (!acknowledged.isEmpty()) {
@@ -32,8 +32,7 @@ final class ResultLimit {
             }
             acknowledged.computeIfPresent(cost.session(), (session, known) -> Math.max(known, cost.acknowledged()));
         }
-        // Small results count as state beyond the reserve.
-        if (cost.resultBytes() <= StateSizeLimit.SMALL_BYTES || bytesSoon <= reserveBytes / 2) {
+        if (cost.resultBytes() == 0 || bytesSoon <= reserveBytes / 2) {
             return true;
         }
         boolean isNext = cost.acknowledgesAll()

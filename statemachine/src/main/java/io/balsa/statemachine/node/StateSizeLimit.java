@@ -1,6 +1,5 @@
 package io.balsa.statemachine.node;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.node.RaftNode;
@@ -16,6 +15,7 @@ import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.UpdateCounter;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +59,16 @@ final class StateSizeLimit {
     /** New sessions may exceed the limit by 1/8. */
     private static final int SHARE_FOR_SESSIONS = 8;
 
+    /** For the results of some 15,000 commands that keep or release something. */
+    private static final long UPKEEP_MARGIN_BYTES = 2 << 20;
+
+    private static final Set<Command.OperationCase> UPKEEP = Set.of(
+            Command.OperationCase.KEEP_ALIVE,
+            Command.OperationCase.RENEW_LOCK,
+            Command.OperationCase.RELEASE_LOCK,
+            Command.OperationCase.CANCEL_ACQUIRE,
+            Command.OperationCase.LEAVE_BARRIER);
+
     private final NodeId self;
     private final long ownMaxBytes;
     private final CoordinationStateMachine state;
@@ -82,7 +92,7 @@ final class StateSizeLimit {
         this.state = state;
         this.mapBytes = mapBytes;
         // In this order, so that a value that is applied meanwhile is not missed.
-        maxValueBytes = key -> Math.max(inFlight.maxValueBytes(), state.maxValueBytesOf(key));
+        maxValueBytes = key -> Math.max(inFlight.maxValueBytesOf(key), state.maxValueBytesOf(key));
     }
 
     /** Called when the node has started. From then on the limits of the other voters count too. */
@@ -105,17 +115,16 @@ final class StateSizeLimit {
             ClientRequest.Propose propose,
             RaftService leader,
             Function<ClientResponse, CompletableFuture<ClientResponse>> rejected) {
-        int commandBytes = propose.command().length;
         CommandCost cost = CommandCost.of(propose.command(), maxValueBytes);
         // Counted first, so that concurrent commands see each other.
-        inFlight.add(cost, commandBytes);
+        inFlight.add(cost);
         Optional<ClientResponse> rejection = rejectionOf(propose.command(), cost);
         if (rejection.isPresent() && isLeader()) {
-            inFlight.remove(cost, commandBytes);
+            inFlight.remove(cost);
             return rejected.apply(rejection.get());
         }
         CompletableFuture<ClientResponse> response = leader.submit(propose);
-        CompletableFuture<?> unused = response.whenComplete((result, failure) -> inFlight.remove(cost, commandBytes));
+        CompletableFuture<?> unused = response.whenComplete((result, failure) -> inFlight.remove(cost));
         return response;
     }
 
@@ -126,7 +135,7 @@ final class StateSizeLimit {
         HeapUse use = state.heapUse();
         Limit limit = smallestLimit();
         long resultReserve = MemoryBudget.resultBytes(limit.bytes());
-        long resultsSoon = use.results() + pendingResults;
+        long resultsSoon = use.largeResults() + pendingResults;
         if (!results.admits(cost, resultsSoon, resultReserve)) {
             return busy("the results that clients have not acknowledged fill the " + mebibytes(resultReserve)
                     + " MiB that node " + limit.node() + " has for them");
@@ -136,7 +145,7 @@ final class StateSizeLimit {
                 && isCatchingUp()) {
             return Optional.of(new ClientResponse.Busy("the new leader is still applying earlier entries"));
         }
-        long lasting = use.all() - use.results() + mapBytes.getAsLong();
+        long lasting = use.all() - use.largeResults() + mapBytes.getAsLong();
         long bytesSoon = lasting + pendingState + Math.max(0, resultsSoon - resultReserve);
         if (bytesSoon <= limit.bytes()) {
             return Optional.empty();
@@ -147,16 +156,31 @@ final class StateSizeLimit {
                 > allowedExcess(operations, isSmall, cost.stateBytes(), use, limit.bytes())) {
             return Optional.of(new ClientResponse.NoRoom(full(lasting, limit)));
         }
-        // Each command leaves a result. Once these have taken all reserves, only commands that free them pass.
-        boolean isFloodOfResults = use.results() > resultReserve
-                && use.all() > limit.bytes() + MemoryBudget.reserveBytes(limit.bytes())
-                && !cost.acknowledgesAll();
-        return isFloodOfResults
+        return isFloodOfResults(operations, cost, use, pendingState, limit.bytes())
                         || bytesSoon - limit.bytes()
                                 > allowedExcess(operations, isSmall, pendingState, use, limit.bytes())
                 ? busy("the commands in flight and their results would fill the " + mebibytes(limit.bytes())
                         + " MiB that node " + limit.node() + " has for the replicated state")
                 : Optional.empty();
+    }
+
+    /**
+     * Even a command that frees memory leaves a result. When unacknowledged results have taken all reserves, such commands are rejected unless
+     * they free those of their session. Keep-alives and releases get a margin, which only a client that never acknowledges theirs can fill.
+     */
+    private static boolean isFloodOfResults(
+            Set<Command.OperationCase> operations, CommandCost cost, HeapUse use, long pendingBytes, long limitBytes) {
+        if (cost.acknowledgesAll()
+                || operations.contains(Command.OperationCase.CLOSE_SESSION)
+                || use.results() <= MemoryBudget.resultBytes(limitBytes)) {
+            return false;
+        }
+        long ceiling = limitBytes + MemoryBudget.reserveBytes(limitBytes);
+        // A state that is far above a lowered limit is no flood.
+        long bytes =
+                use.results() + Math.min(use.all() - use.results(), ceiling - MemoryBudget.resultBytes(limitBytes));
+        boolean isUpkeep = !operations.isEmpty() && UPKEEP.containsAll(operations);
+        return isUpkeep ? bytes > ceiling + UPKEEP_MARGIN_BYTES : bytes + pendingBytes > ceiling;
     }
 
     /** How far a command with these operations may exceed the limit, if the state grows by so many bytes. */
@@ -265,8 +289,8 @@ final class StateSizeLimit {
     private static Set<Command.OperationCase> operationsIn(byte[] command) {
         Command parsed;
         try {
-            parsed = Command.parseFrom(command);
-        } catch (InvalidProtocolBufferException e) {
+            parsed = CommandCost.parse(command);
+        } catch (IOException e) {
             // The state machine refuses it, which adds nothing.
             return Set.of();
         }

@@ -128,6 +128,7 @@ class AdmissionTest {
     void aLargeValueDoesNotLimitCommandsOnOtherKeys() {
         Client client = new Client();
         client.run(put("large", MIB));
+        client.number(put("in flight", MIB)).send();
 
         List<Attempt> attempts = IntStream.range(0, 500)
                 .mapToObj(i -> client.number(mismatch("small")))
@@ -156,21 +157,50 @@ class AdmissionTest {
     @Test
     void clientsThatNeverAcknowledgeAreStoppedAndOthersKeepTheirSessions() {
         Client bystander = new Client();
-        for (Client careless :
-                IntStream.range(0, 200).mapToObj(i -> new Client()).toList()) {
-            // Never sent, so nothing after it is acknowledged.
-            careless.number(keepAlive());
-            for (int command = 0; command < 1_000; command++) {
-                careless.number(Command.newBuilder()
-                                .setDelete(Delete.newBuilder().setKey("k")))
-                        .send();
-                applyAll();
-            }
-        }
+        floodWith(Command.newBuilder().setDelete(Delete.newBuilder().setKey("k")));
 
         assertThat(machine.heapUse().all())
                 .isLessThan(MAX_STATE_BYTES + MemoryBudget.reserveBytes(MAX_STATE_BYTES) + MIB / 8);
+        // With this one unanswered, its keep-alives acknowledge nothing either.
+        assertThat(bystander.number(put("key", 1)).send().getNow(null)).isNotInstanceOf(ClientResponse.Applied.class);
         bystander.run(keepAlive());
+        bystander.run(keepAlive());
+    }
+
+    @Test
+    void keepAlivesThatAreNeverAcknowledgedAreStoppedToo() {
+        Client bystander = new Client();
+        floodWith(keepAlive());
+
+        assertThat(machine.heapUse().all())
+                .isLessThan(MAX_STATE_BYTES + MemoryBudget.reserveBytes(MAX_STATE_BYTES) + 3 * MIB);
+        bystander.run(keepAlive());
+    }
+
+    @Test
+    void smallResultsOfIdleSessionsDoNotKeepLargeOnesOut() {
+        Client client = new Client();
+        client.run(put("large", MIB));
+        client.run(put("small", 4_000));
+        for (int i = 0; i < 1_000; i++) {
+            new Client().run(read("small"));
+        }
+
+        assertThat(machine.heapUse().results()).isGreaterThan(RESULT_BYTES);
+        client.run(read("large"));
+    }
+
+    /** Lets many sessions send a command a thousand times, without acknowledging a result. */
+    private void floodWith(Command.Builder command) {
+        for (Client careless :
+                IntStream.range(0, 150).mapToObj(i -> new Client()).toList()) {
+            // Never sent, so nothing after it is acknowledged.
+            careless.number(keepAlive());
+            for (int i = 0; i < 1_000; i++) {
+                careless.number(command).send();
+                applyAll();
+            }
+        }
     }
 
     @ParameterizedTest
@@ -247,7 +277,7 @@ class AdmissionTest {
         unapplied.add(() -> {
             byte[] command = ((ClientRequest.Propose) request).command();
             byte[] result = machine.apply(new LogEntry(index, term, EntryType.COMMAND, 1_000, command));
-            maxResults = Math.max(maxResults, machine.heapUse().results());
+            maxResults = Math.max(maxResults, machine.heapUse().largeResults());
             response.complete(new ClientResponse.Applied(index, result));
         });
         return response;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.support.Cli;
+import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
@@ -50,7 +51,8 @@ class BalsaJarIT {
         assertThat(result.out())
                 .matches("balsa \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?(\\+\\d{4}-\\d\\d-\\d\\d\\.[0-9a-f]{8})?\\R")
                 .contains(BalsaVersion.known().orElseThrow());
-        if (Files.exists(Repository.file("").resolve(".git"))) {
+        // The build asks git in the same way, and does without the commit if that fails.
+        if (Host.succeeds("git", "--git-dir=" + Repository.file("").resolve(".git"), "log", "-1")) {
             assertThat(result.out()).as("a build from a clone names its commit").contains("+");
         }
     }

@@ -61,6 +61,11 @@ public final class Host {
                 .isSuccess();
     }
 
+    /** Whether a command exists and succeeds. */
+    public static boolean succeeds(String... command) {
+        return run(List.of(command)).isSuccess();
+    }
+
     /** Skips the test if a command fails, such as one that prints a version. */
     public static void requireSuccess(String reason, String... command) {
         require(run(List.of(command)).isSuccess(), reason);

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The data directory of a node stays within the bound that docs/operations.md states. */
 class DiskUseIT {
-    /** 2.5 B + 320 MiB of log, which also holds if the snapshot writer is slow, and two snapshots. */
-    private static final long MAX_BYTES = (160 + 320 + 2L) << 20;
+    /** 2.5 B + 400 MiB of log, which also holds if the snapshot writer is slow, and two snapshots. */
+    private static final long MAX_BYTES = (160 + 400 + 2L) << 20;
 
     @TempDir
     private Path directory;

@@ -252,6 +252,8 @@ final class Applier implements Task {
             applySome();
             applied = true;
             work++;
+        } else if (!unapplied.isEmpty() && snapshots.cancelIfHeldTooLong(clock.nanoTime())) {
+            takeSnapshot();
         }
         Work next;
         while (mayGoOn() && work < MAX_WORK_PER_TURN && (next = queue.peek()) != null) {

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Keeps new entries out of the log while its disk or the snapshot writer is behind. A leader rejects commands, and a follower drops
- * entries. Heartbeats, votes and a leader's keep-alives are not affected. Used by the driver only.
+ * entries. Heartbeats, votes and a leader's keep-alives are not affected. A follower can't tell keep-alives from other commands, so it
+ * lets its log grow further than a leader does. Used by the driver only.
  */
 final class Backpressure {
     /** The log is asked for its size after this many bytes. */
@@ -18,6 +19,9 @@ final class Backpressure {
 
     /** A sync may pad the log up to the end of a block. */
     private static final long PADDING_BYTES = 4096;
+
+    /** Room in a follower's log for the keep-alives and no-ops that a leader with a full log still appends. */
+    private static final long UPKEEP_BYTES = 16 << 20;
 
     private static final Optional<ClientResponse> DISK_IS_BEHIND = Optional.of(new ClientResponse.Busy(
             "too many bytes wait for the leader's disk, which is too slow for them; check that disk"));
@@ -33,7 +37,7 @@ final class Backpressure {
     /** The latest snapshot when the size of the log was checked. */
     private long checkedSnapshotIndex = -1;
 
-    private boolean wasFull;
+    private long excessBytes;
 
     /** @param isApplying whether committed entries wait for the state machine */
     Backpressure(LogWriter logWriter, Optional<SnapshotWriter> snapshotWriter, BooleanSupplier isApplying) {
@@ -55,12 +59,25 @@ final class Backpressure {
         }
         // Before the applier has to wait, since keep-alives would then wait too.
         boolean retainsMuch = snapshotWriter.isPresent() && snapshotWriter.get().retainsMuch();
-        return retainsMuch || awaitsSnapshot() ? SNAPSHOT_IS_BEHIND : Optional.empty();
+        return retainsMuch || awaitsSnapshot(0) ? SNAPSHOT_IS_BEHIND : Optional.empty();
     }
 
-    /** Whether a message has entries that must not be appended now. */
+    /**
+     * Whether a message must be ignored, since its entries must wait for a snapshot. A response would make the leader send them again at
+     * once, for as long as the snapshot takes. Without one, its heartbeats pace the retries.
+     */
+    boolean discards(Message message) {
+        return hasEntries(message) && awaitsSnapshot(logWriter.maxQueuedBytes() + UPKEEP_BYTES);
+    }
+
+    /** Whether a message has entries that must wait for the disk. */
     boolean dropsEntriesOf(Message.AppendEntries append) {
-        return !append.entries().isEmpty() && (logWriter.isFull() || awaitsSnapshot());
+        return hasEntries(append) && logWriter.isFull();
+    }
+
+    private static boolean hasEntries(Message message) {
+        return message instanceof Message.AppendEntries append
+                && !append.entries().isEmpty();
     }
 
     /** The heartbeat in a message. To the leader it looks as if the entries had been lost on the network, and it sends them again. */
@@ -78,24 +95,26 @@ final class Backpressure {
     }
 
     /**
-     * Whether the log is full, and a snapshot that will shorten it is on its way. Only work that finishes without further entries is
-     * waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows.
+     * Whether the log is full by a margin, and a snapshot that will shorten it is on its way. Only work that finishes without further
+     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows.
      */
-    private boolean awaitsSnapshot() {
+    private boolean awaitsSnapshot(long marginBytes) {
         if (snapshotWriter.isEmpty()) {
             return false;
         }
         SnapshotWriter writer = snapshotWriter.get();
-        return isFull(writer.retention()) && !writer.hasFailed() && (writer.isBusy() || isApplying.getAsBoolean());
+        return excessBytes(writer.retention()) >= marginBytes
+                && !writer.hasFailed()
+                && (writer.isBusy() || isApplying.getAsBoolean());
     }
 
-    private boolean isFull(LogRetention retention) {
+    private long excessBytes(LogRetention retention) {
         long snapshotIndex = retention.snapshotIndex();
         if (uncheckedBytes >= SIZE_CHECK_BYTES || snapshotIndex != checkedSnapshotIndex) {
             uncheckedBytes = 0;
             checkedSnapshotIndex = snapshotIndex;
-            wasFull = retention.isFull();
+            excessBytes = retention.excessBytes();
         }
-        return wasFull;
+        return excessBytes;
     }
 }

@@ -89,16 +89,22 @@ final class LogRetention {
 
     /** Whether the log after the latest snapshot has reached its limit, because the next snapshot is late. */
     boolean isFull() {
-        return isFullAfter(snapshotIndex);
+        return excessBytes() >= 0;
+    }
+
+    /** By how much the log after the latest snapshot exceeds its limit; negative below the limit. */
+    long excessBytes() {
+        return excessBytesAfter(snapshotIndex);
     }
 
     /** Whether a snapshot was replaced so long ago that the log can't keep the entries after it any longer. */
     boolean isObsolete(long index) {
-        return index < snapshotIndex && isFullAfter(index);
+        return index < snapshotIndex && excessBytesAfter(index) >= 0;
     }
 
-    private boolean isFullAfter(long index) {
+    private long excessBytesAfter(long index) {
         long slack = Math.max(MIN_SLACK_BYTES, snapshotBytes);
-        return log.sizeInBytes(index + 1, Long.MAX_VALUE) - slack >= intervalBytes();
+        // An interval may be Long.MAX_VALUE, so only a size that is not negative can't overflow.
+        return Math.max(0, log.sizeInBytes(index + 1, Long.MAX_VALUE) - slack) - intervalBytes();
     }
 }

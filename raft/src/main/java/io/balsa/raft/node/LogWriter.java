@@ -108,6 +108,10 @@ final class LogWriter implements Task {
         return queuedBytes.get() >= maxQueuedBytes;
     }
 
+    long maxQueuedBytes() {
+        return maxQueuedBytes;
+    }
+
     /** The bytes of entries that are not durable yet. */
     long queuedBytes() {
         return queuedBytes.get();

@@ -365,7 +365,7 @@ final class RaftDriver implements Task {
                 // Without answers it steps down. It learns of its successor then.
                 droppedMessages.incrementAndGet();
             } else if (event instanceof Arrived arrived) {
-                core.step(new Input.Receive(sparingTheDisk(arrived.message())));
+                stepSparingTheDisk(arrived.message());
             } else if (event instanceof Unreachable unreachable) {
                 core.step(new Input.Unreachable(unreachable.peer()));
             }
@@ -373,12 +373,15 @@ final class RaftDriver implements Task {
         return work;
     }
 
-    private Message sparingTheDisk(Message message) {
-        if (message instanceof Message.AppendEntries append && backpressure.dropsEntriesOf(append)) {
+    private void stepSparingTheDisk(Message message) {
+        if (backpressure.discards(message)) {
             droppedMessages.incrementAndGet();
-            return Backpressure.withoutEntries(append);
+        } else if (message instanceof Message.AppendEntries append && backpressure.dropsEntriesOf(append)) {
+            droppedMessages.incrementAndGet();
+            core.step(new Input.Receive(Backpressure.withoutEntries(append)));
+        } else {
+            core.step(new Input.Receive(message));
         }
-        return message;
     }
 
     private int stepClients() {

@@ -23,6 +23,12 @@ final class SnapshotTaker {
     /** How often the log is asked for its size. */
     private static final int ENTRIES_PER_SIZE_CHECK = 1024;
 
+    /** How long entries wait for the writer before its snapshot is cancelled. Keep-alives are among them. */
+    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Under steady overwrites every attempt would be cancelled, and would only cost writes. */
+    private static final int MAX_CANCELS_IN_A_ROW = 2;
+
     private final Optional<SnapshotWriter> writer;
     private Configuration configuration;
     private long bytes;
@@ -37,6 +43,17 @@ final class SnapshotTaker {
     private boolean lastWasQuick;
 
     private volatile boolean mayTakeLong;
+
+    /** Whether entries have waited for the writer since {@link #heldNanos}, and none was applied. */
+    private boolean isHolding;
+
+    private long heldNanos;
+    /** Whether the last snapshot that was cut has been cancelled for holding entries. */
+    private boolean wasCancelled;
+    /** Whether its replacement was requested. The writer may not have been ready then. */
+    private boolean isOwed;
+
+    private int cancelsInARow;
 
     /**
      * @param configuration the members at the last applied entry
@@ -56,12 +73,14 @@ final class SnapshotTaker {
         }
         bytes += entry.sizeInBytes();
         entries++;
+        isHolding = false;
         // A node that has not joined its group yet has no members to put into a snapshot.
         if (!configuration.isEmpty()) {
             applied = entry;
         }
         if (writer.isPresent()
-                && (isNeeded(writer.get().retention(), entry.index())
+                && (isOwed
+                        || isNeeded(writer.get().retention(), entry.index())
                         || writer.get().hasFailed())) {
             becomeDue();
         }
@@ -79,6 +98,24 @@ final class SnapshotTaker {
     }
 
     /**
+     * Notes that entries wait for the writer, and cancels its snapshot if they have waited too long. A full log needs the snapshot more.
+     *
+     * @return whether it was cancelled now, so that another must be requested after the entries that wait
+     */
+    boolean cancelIfHeldTooLong(long nowNanos) {
+        if (!isHolding) {
+            isHolding = true;
+            heldNanos = nowNanos;
+        }
+        if (wasCancelled || cancelsInARow == MAX_CANCELS_IN_A_ROW || nowNanos - heldNanos < MAX_HOLD_NANOS) {
+            return false;
+        }
+        heldNanos = nowNanos;
+        wasCancelled = !writer.orElseThrow().retention().isFull() && !cancel();
+        return wasCancelled;
+    }
+
+    /**
      * Cancels the snapshot that is being written, since a newer one replaces the state. Until it is closed, it keeps the former state in
      * memory.
      *
@@ -91,6 +128,7 @@ final class SnapshotTaker {
     /** Asks for a snapshot that the policy does not demand, because the latest one can't be used. */
     void request() {
         if (writer.isPresent()) {
+            isOwed = wasCancelled;
             becomeDue();
         }
     }
@@ -118,6 +156,8 @@ final class SnapshotTaker {
         writer.ifPresent(present -> present.retention().snapshotChanged());
         applied = null;
         due = false;
+        wasCancelled = false;
+        isOwed = false;
         lastWasQuick = false;
         bytes = 0;
         entries = 0;
@@ -138,6 +178,9 @@ final class SnapshotTaker {
         }
         SnapshotWriter to = writer.orElseThrow();
         to.submit(new SnapshotWriter.Cut(cut, metadata, !to.retention().isDue(bytes, entries)));
+        cancelsInARow = wasCancelled ? cancelsInARow + 1 : 0;
+        wasCancelled = false;
+        isOwed = false;
         due = false;
         bytes = 0;
         entries = 0;

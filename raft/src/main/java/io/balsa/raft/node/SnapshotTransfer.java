@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,6 +79,9 @@ final class SnapshotTransfer implements Task {
     private final NavigableMap<NodeId, SnapshotSender> senders = new TreeMap<>();
     /** Peers that no snapshot could be sent to, and the time at which the core learns of it. The core then asks again. */
     private final Map<NodeId, Long> failures = new TreeMap<>();
+
+    /** Peers whose last transfer became obsolete. The next one goes on as long as it makes progress, or they might never catch up. */
+    private final Set<NodeId> outrun = new TreeSet<>();
 
     /** The bytes of the chunks that are on their way to followers and to clients. */
     private volatile long outgoingBytes;
@@ -260,6 +265,7 @@ final class SnapshotTransfer implements Task {
     }
 
     private void end(NodeId peer) {
+        outrun.remove(peer);
         drop(peer);
         reports.add(new Input.SnapshotSendEnded(peer));
     }
@@ -282,14 +288,15 @@ final class SnapshotTransfer implements Task {
                 LOG.warn("{} does not take the snapshot at index {}; trying again", peer, sender.index());
                 end(peer);
                 work++;
-            } else if (isObsolete.test(sender.index())) {
+            } else if (!outrun.contains(peer) && isObsolete.test(sender.index())) {
                 // The leader keeps all entries after a snapshot that it sends, so a slow transfer would fill its disk.
                 LOG.warn(
-                        "{} receives the snapshot at index {} more slowly than the log grows; sending a newer one. If this repeats,"
-                                + " check its disk and network, and the limit on the rate of snapshots",
+                        "{} receives the snapshot at index {} more slowly than the log grows; sending a newer one, and keeping"
+                                + " the log until that has arrived. Check its disk and network, and the limit on the rate of snapshots",
                         peer,
                         sender.index());
                 end(peer);
+                outrun.add(peer);
                 work++;
             } else if (!paused && sender.isReady(now) && rateLimit.nanosUntilFree(now) <= 0) {
                 sendPart(sender, now);

@@ -159,11 +159,21 @@ final class SnapshotWriter implements Task {
                 rest(metadata, failure);
             }
             return;
+        } catch (RuntimeException failure) {
+            // A serializer may wrap the exception with which its stream was stopped.
+            if (isUnwanted(metadata)) {
+                return;
+            }
+            throw failure;
         }
         failed = false;
         retention.snapshotChanged();
         reports.add(new Input.SnapshotTaken(metadata, retention.firstIndexToKeep(metadata.index()), isEarly));
         storage.deleteOlder();
+    }
+
+    private boolean isUnwanted(SnapshotMetadata metadata) {
+        return stopping || metadata.equals(cancelled);
     }
 
     private void rest(SnapshotMetadata metadata, Exception failure) {
@@ -188,7 +198,7 @@ final class SnapshotWriter implements Task {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            if (stopping || metadata.equals(cancelled)) {
+            if (isUnwanted(metadata)) {
                 throw new InterruptedIOException("the snapshot is no longer needed");
             }
             out.write(bytes, offset, length);

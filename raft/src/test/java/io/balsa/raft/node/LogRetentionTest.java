@@ -121,7 +121,12 @@ class LogRetentionTest {
                 node.sent.clear();
                 node.replicate(VALUE);
             }
-            assertThat(node.logBytes()).isBetween(128 * MIB, 131 * MIB);
+            long limit = (128 + 16) * MIB + node.parts.logWriter.maxQueuedBytes();
+            assertThat(node.logBytes()).isBetween(limit, limit + 3 * MIB);
+            assertThat(node.sent)
+                    .as("a response would bring the entries again at once")
+                    .isEmpty();
+            node.heartbeat();
             assertThat(node.sent)
                     .hasOnlyElementsOfType(Message.AppendEntriesAccepted.class)
                     .isNotEmpty();
@@ -131,6 +136,38 @@ class LogRetentionTest {
         node.replicate(VALUE);
         node.replicate(VALUE);
         assertThat(log.lastIndex()).isEqualTo(last + 2);
+    }
+
+    @Test
+    void aFollowerTakesTheKeepAlivesOfALeaderWhoseLogIsFull() {
+        SteppedNode leader = SteppedNode.leader(CompactionPolicy.DEFAULT, new MemoryLogStorage(), new TestSnapshots());
+        SteppedNode follower = SteppedNode.follower(CompactionPolicy.DEFAULT, log, snapshots);
+        leader.writes = false;
+        follower.writes = false;
+        while (leader.propose(VALUE, false) instanceof ClientResponse.Applied) {
+            follower.replicate(VALUE);
+        }
+        long last = log.lastIndex();
+        for (int i = 0; i < 1_000; i++) {
+            follower.replicate(new byte[100]);
+        }
+        assertThat(follower.parts.applier.lastApplied()).isEqualTo(last + 1_000);
+    }
+
+    @Test
+    void aSnapshotThatHoldsEntriesIsNotCancelledWhenTheLogIsFull() {
+        SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
+        node.writes = false;
+        for (int i = 0; i < 300; i++) {
+            node.propose(VALUE, false);
+        }
+        node.machine.retainedPerEntry = MIB;
+        assertThat(node.propose(new byte[1], true)).isNull();
+        for (int i = 0; i < 30; i++) {
+            node.pass(100);
+        }
+        node.writeOnce();
+        assertThat(snapshots.published()).isEqualTo(1);
     }
 
     @Test

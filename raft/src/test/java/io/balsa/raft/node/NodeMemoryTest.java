@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries, results and snapshots in progress stay within their shares of the memory budget. */
 class NodeMemoryTest {
@@ -64,6 +66,61 @@ class NodeMemoryTest {
         }
         assertThat(node.leads()).isTrue();
         assertThat(node.propose(SMALL, true)).isInstanceOf(ClientResponse.Applied.class);
+    }
+
+    /** Lets keep-alives wait for the writer for some time, and then gives it one turn. */
+    private static void holdEntries(SteppedNode node, int millis) {
+        for (int i = 0; i < 10; i++) {
+            node.propose(SMALL, true);
+        }
+        for (int passed = 0; passed < millis; passed += 100) {
+            node.pass(100);
+        }
+        node.writeOnce();
+        node.run();
+    }
+
+    private SteppedNode leaderWithASlowWriter() {
+        SteppedNode node = SteppedNode.leader(new CompactionPolicy(1 << 20, 100, 0), log, snapshots);
+        node.writes = false;
+        node.machine.stateBytes = 1_000;
+        node.machine.retainedPerEntry = 1 << 20;
+        while (node.machine.openSnapshots == 0) {
+            node.propose(SMALL, true);
+        }
+        return node;
+    }
+
+    @Test
+    void aSnapshotThatHoldsEntriesBrieflyIsFinished() {
+        holdEntries(leaderWithASlowWriter(), 1_500);
+        assertThat(snapshots.published()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatHoldsEntriesTooLongIsTakenAgainAfterThem(boolean wrapsFailures) {
+        SteppedNode node = leaderWithASlowWriter();
+        node.machine.wrapsFailures = wrapsFailures;
+        holdEntries(node, 2_500);
+        assertThat(snapshots.published()).isZero();
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(log.lastIndex());
+        node.writeOnce();
+        assertThat(snapshots.latestIndex()).isEqualTo(log.lastIndex());
+    }
+
+    @Test
+    void underSteadyOverwritesEveryThirdSnapshotIsFinished() {
+        SteppedNode node = leaderWithASlowWriter();
+        for (int finished = 0; finished < 2; finished++) {
+            holdEntries(node, 2_500);
+            holdEntries(node, 2_500);
+            assertThat(snapshots.published()).isEqualTo(finished);
+            holdEntries(node, 2_500);
+            assertThat(snapshots.published()).isEqualTo(finished + 1);
+            node.parts.applier.takeSnapshot();
+            node.run();
+        }
     }
 
     @Test

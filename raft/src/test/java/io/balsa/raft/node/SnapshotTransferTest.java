@@ -155,6 +155,23 @@ class SnapshotTransferTest {
     }
 
     @Test
+    void theTransferAfterAnObsoleteOneFinishesHoweverMuchTheLogGrows() {
+        obsoleteBelow = Long.MAX_VALUE;
+        beginSending(1);
+        assertThat(parts()).isEmpty();
+        assertThat(leaderReports.poll()).isEqualTo(new Input.SnapshotSendEnded(FOLLOWER));
+
+        beginSending(1);
+        transferUntilStored(3);
+        assertThat(leaderReports.poll()).isNull();
+        transferUndisturbed();
+
+        sending.carryOut(new Ready.Snapshots(List.of(), List.of(FOLLOWER), List.of(), List.of(), Optional.empty(), 0));
+        beginSending(1);
+        assertThat(parts()).as("a later transfer is limited again").isEmpty();
+    }
+
+    @Test
     void chunksDoNotPileUpBeforeASlowDisk() {
         byte[] data = new byte[256 << 10];
         Message.InstallSnapshot chunk = new Message.InstallSnapshot(

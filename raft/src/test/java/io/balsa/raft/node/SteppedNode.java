@@ -54,6 +54,9 @@ final class SteppedNode {
         long retainedPerEntry;
 
         Runnable beforeApply = () -> {};
+        /** Whether it wraps the failure of a snapshot's stream, as some serializers do. */
+        boolean wrapsFailures;
+
         long writtenBytes;
         int openSnapshots;
         int openSnapshotsAtRestore = -1;
@@ -93,8 +96,15 @@ final class SteppedNode {
 
                 @Override
                 public void writeTo(OutputStream output) throws IOException {
-                    new DataOutputStream(output).writeLong(cutIndex);
-                    output.write(new byte[stateBytes]);
+                    try {
+                        new DataOutputStream(output).writeLong(cutIndex);
+                        output.write(new byte[stateBytes]);
+                    } catch (IOException failure) {
+                        if (wrapsFailures) {
+                            throw new IllegalStateException(failure);
+                        }
+                        throw failure;
+                    }
                     writtenBytes += stateBytes;
                 }
 
@@ -156,6 +166,11 @@ final class SteppedNode {
         run();
     }
 
+    /** Gives one turn to the snapshot writer alone. */
+    void writeOnce() {
+        parts.snapshotWriter.orElseThrow().doWork();
+    }
+
     /** Gives turns until no task has work. */
     void run() {
         int work;
@@ -184,6 +199,13 @@ final class SteppedNode {
         List<LogEntry> entries = List.of(new LogEntry(last + 1, 1, EntryType.COMMAND, 0, command));
         parts.driver.receive(
                 new Message.AppendEntries(LEADER, SELF, 1, last, last == 0 ? 0 : 1, entries, last + 1, last, 1));
+        run();
+    }
+
+    /** Sends a heartbeat that fits the end of the log. */
+    void heartbeat() {
+        long last = log.lastIndex();
+        parts.driver.receive(new Message.AppendEntries(LEADER, SELF, 1, last, 1, List.of(), last, last, 1));
         run();
     }
 

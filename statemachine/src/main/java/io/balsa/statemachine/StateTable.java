@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * changes a row that the walk has not reached, it saves the row's snapshot records (a pre-image), and the walk takes those instead. So a
  * cut retains only what changed ahead of it, and releases that as it passes.
  *
- * <p>{@link #put} and {@link #remove} save pre-images themselves. <b>Whoever changes a row in place must call {@link #beforeChange}
+ * <p>{@link #put} and {@link #remove} save pre-images themselves. <b>Code that changes a row in place must call {@link #beforeChange}
  * first.</b> After that call no cut reads the row again, so the change needs no lock. While no cut is open, nothing is locked.
  *
  * <p>For the thread of the state machine, except for the methods of a cut.

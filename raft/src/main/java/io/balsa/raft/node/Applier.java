@@ -9,6 +9,7 @@ import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
@@ -52,8 +53,6 @@ final class Applier implements Task {
 
     private static final int MAX_WORK_PER_TURN = 256;
     private static final int MAX_READS_AT_ONCE = 256;
-    /** After this many bytes, answers are given before more reads are looked up. */
-    private static final long MAX_ANSWER_BYTES_AT_ONCE = 1 << 20;
 
     /** Keeps turns short while a large part of the log is applied. */
     private static final int MAX_ENTRIES_PER_TURN = 1024;
@@ -83,6 +82,7 @@ final class Applier implements Task {
     private final TreeSet<ReadRequest> byDeadline;
     private final List<Told> told = new ArrayList<>();
     private final List<ReadRequest> replied = new ArrayList<>();
+    private final ReadBacklog backlog = new ReadBacklog();
 
     /** How many snapshots in the queue wait to be restored. */
     private final AtomicInteger restoring = new AtomicInteger();
@@ -91,7 +91,7 @@ final class Applier implements Task {
     /** Whether the state machine must not be read any more. */
     private boolean hasEnded;
 
-    /** How many reads wait for their index or are parked. */
+    /** How many reads wait for their index or their turn, or are parked. */
     private volatile int waitingReads;
 
     /** The rest of a batch. */
@@ -191,7 +191,7 @@ final class Applier implements Task {
             read.abandon("its query failed: " + failure);
             throw failure;
         } finally {
-            waitingReads = byDeadline.size();
+            waitingReads = byDeadline.size() + backlog.size();
             boolean isAwaited = gate.leave();
             if (isAwaited || isParked) {
                 // The applier also ends parked reads when their time is over.
@@ -236,7 +236,7 @@ final class Applier implements Task {
         } finally {
             // After a failure the state may be half changed.
             hasEnded |= hasFailed;
-            waitingReads = byDeadline.size();
+            waitingReads = byDeadline.size() + backlog.size();
             gate.leave();
         }
     }
@@ -244,6 +244,7 @@ final class Applier implements Task {
     private int doWorkInside() {
         int work = 0;
         boolean applied = false;
+        backlog.beginTurn();
         if (snapshots.isDue()) {
             snapshots.cut(stateMachine, clock);
             work++;
@@ -283,6 +284,7 @@ final class Applier implements Task {
                 end(forget.read(), "its client has ended it");
             }
         }
+        work += backlog.serve(clock, this::serveNow);
         answerReplied();
         if (applied) {
             driver.signal();
@@ -414,7 +416,7 @@ final class Applier implements Task {
         while (!byIndex.isEmpty() && byIndex.first().atIndex() <= lastApplied) {
             ReadRequest read = byIndex.pollFirst();
             byDeadline.remove(read);
-            if (!read.isAnswered()) {
+            if (!read.isAnswered() && !backlog.defers(read)) {
                 serveNow(read);
             }
         }
@@ -447,35 +449,21 @@ final class Applier implements Task {
         }
     }
 
-    /**
-     * Looks up many reads before it answers them, since removing many requests from their table costs hardly more than removing one. Large
-     * answers are given earlier and not kept here, since together they might not fit into the heap.
-     */
+    /** Looks up many reads before it answers them, since removing many requests from their table costs hardly more than removing one. */
     private void serveNow(List<ReadRequest> reads) {
         List<ReadRequest> served = new ArrayList<>(reads.size());
         List<ClientResponse> responses = new ArrayList<>(reads.size());
-        long bytes = 0;
-        int kept = 0;
-        for (int i = 0; i < reads.size(); i++) {
-            ReadRequest read = reads.get(i);
-            if (!read.isAnswered() && lookUp(read)) {
-                ClientResponse response = responseOf(read);
+        for (ReadRequest read : reads) {
+            if (!read.isAnswered() && !backlog.defers(read) && lookUp(read)) {
                 served.add(read);
-                responses.add(response);
-                bytes += response instanceof ClientResponse.Answer answer ? answer.answer().length : 0;
-            }
-            if (bytes >= MAX_ANSWER_BYTES_AT_ONCE && reads.size() > 1) {
-                Request.answerAll(served, responses);
-                served.clear();
-                responses.clear();
-                bytes = 0;
-                // Each read holds its answer, and this list would keep all reads.
-                for (; kept <= i; kept++) {
-                    reads.set(kept, null);
-                }
+                responses.add(responseOf(read));
             }
         }
         Request.answerAll(served, responses);
+        if (backlog.isDeferring() && reads.size() > 1) {
+            // Each read holds its answer, and the rest of the batch would keep all reads.
+            Collections.fill(reads, null);
+        }
     }
 
     /** @return false if it is parked */
@@ -497,8 +485,12 @@ final class Applier implements Task {
             reply.completeExceptionally(refused);
         }
         read.park(reply);
+        for (int i = 0; i < told.size(); i++) {
+            backlog.count(told.get(i).answer());
+        }
         tellWatchers();
         if (reply.isDone()) {
+            backlog.count(reply.isCompletedExceptionally() ? null : reply.getNow(null));
             return true;
         }
         byDeadline.add(read);

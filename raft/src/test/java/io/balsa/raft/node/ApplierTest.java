@@ -147,6 +147,50 @@ class ApplierTest {
         assertThat(table.count()).isZero();
     }
 
+    /** Five reads with answers of 1 MiB. */
+    private List<ReadRequest> serveLargeReads(boolean waitForIndex) {
+        apply(add(1, "a".repeat(1 << 20)));
+        List<ReadRequest> reads = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            CompletableFuture<?> unused = table.admit(read("list", 0), reads::add);
+        }
+        applier.serve(waitForIndex ? 2 : 1, new ArrayList<>(reads));
+        return reads;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void entriesAndLargeAnswersTakeTurns(boolean waitForIndex) {
+        List<ReadRequest> reads = serveLargeReads(waitForIndex);
+        for (int turn = 1; turn <= reads.size(); turn++) {
+            long index = applier.lastApplied() + 1;
+            applier.committed(List.of(add(index, "b")));
+            assertThat(applier.doWork()).isPositive();
+            assertThat(applier.lastApplied()).isEqualTo(index);
+            assertThat(reads.stream().filter(CompletableFuture::isDone).count()).isEqualTo(turn);
+            assertThat(applier.mayWait()).isEqualTo(turn == reads.size());
+        }
+        assertThat(reads).allMatch(read -> read.join() instanceof ClientResponse.Answer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readsBehindLargeAnswersAreNotExecutedWhenLongOverdue(boolean isLongOverdue) {
+        List<ReadRequest> reads = serveLargeReads(false);
+        applier.doWork();
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(isLongOverdue ? 2_001 : 1_001);
+        List<Long> executed = new ArrayList<>();
+        machine.beforeRead(() -> executed.add(nowNanos));
+        while (applier.doWork() > 0) {
+            // Until nothing is left.
+        }
+        assertThat(executed).hasSize(isLongOverdue ? 0 : 4);
+        assertThat(reads.get(4))
+                .isCompletedWithValueMatching(
+                        response -> response instanceof ClientResponse.ReadTimedOut == isLongOverdue);
+        assertThat(table.count()).isZero();
+    }
+
     @Test
     void aQueryThatWaitsIsParkedAndItsTimeIsWatched() {
         assertThat(applier.idleNanos()).isEqualTo(Long.MAX_VALUE);

@@ -378,6 +378,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         }
 
         @Override
+        long id() {
+            return id;
+        }
+
+        @Override
         void execute() {
             if (isEndedWatch()) {
                 window.release(takeReserved());
@@ -414,6 +419,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
                     // Otherwise the client has disconnected, or the server is stopping and has answered already.
                     if (!answer.hasMore()) {
                         forget(answer);
+                    }
+                    if (waiting != null) {
+                        waiting.answered(answer.id());
                     }
                     add(batch, answer);
                 }

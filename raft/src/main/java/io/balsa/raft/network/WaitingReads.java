@@ -2,9 +2,10 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,15 +22,21 @@ final class WaitingReads implements AnswerTurns.Waiter {
     /** A connection that has had no turn after this many checks gets an error for its reads. */
     private static final int MAX_CHECKS_WITHOUT_TURN = 4;
 
+    /** A busy node answers late, so a reservation lasts this many checks. It must end, since the read may be parked. */
+    private static final int MAX_CHECKS_RESERVED = 10;
+
     /** A read that waits. Exactly one of its two methods is called for each time that it was added. */
     abstract static class Read {
         private final long endNanos;
         private final AtomicLong reserved = new AtomicLong();
         private long answerBytes;
+        private int checksReserved;
 
         Read(long timeoutMillis) {
             endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         }
+
+        abstract long id();
 
         abstract void execute();
 
@@ -46,10 +53,16 @@ final class WaitingReads implements AnswerTurns.Waiter {
     private final Executor loop;
     private final Queue<Read> dropped = new ArrayDeque<>();
     private final Queue<Read> deferred = new ArrayDeque<>();
-    /** The reads that got a reservation since the last check, and those before it. */
-    private List<Read> reserving = new ArrayList<>();
+    /** The reads that may still have a reservation. */
+    private final Set<Read> reserving = new HashSet<>();
+    /** The ids of the deferred reads that were executed since the last check, and have no answer yet. */
+    private final Set<Long> inFlight = new HashSet<>();
+    /**
+     * The limit for reads in flight and dropped answers together. It grows with each answer that fits, so that small reads regain their
+     * throughput, and with each check, so that parked reads do not block the others.
+     */
+    private long maxInFlight = MAX_DROPPED;
 
-    private List<Read> reservingLong = List.of();
     private boolean isInTurn;
     private boolean isScheduled;
     private int checksWithoutTurn;
@@ -73,12 +86,22 @@ final class WaitingReads implements AnswerTurns.Waiter {
     void add(Read read, long answerBytes) {
         read.answerBytes = answerBytes;
         dropped.add(read);
+        inFlight.remove(read.id());
+        maxInFlight = MAX_DROPPED;
         advanceSoon();
+    }
+
+    /** A request has a response that was not dropped. */
+    void answered(long id) {
+        if (!inFlight.isEmpty() && inFlight.remove(id)) {
+            maxInFlight++;
+            advanceSoon();
+        }
     }
 
     /** Continues in a task of its own, since the caller may be in the middle of a write, or of a step of the node. */
     void advanceSoon() {
-        if (!isScheduled && !dropped.isEmpty()) {
+        if (!isScheduled && !(dropped.isEmpty() && deferred.isEmpty())) {
             isScheduled = true;
             loop.execute(() -> {
                 isScheduled = false;
@@ -92,11 +115,12 @@ final class WaitingReads implements AnswerTurns.Waiter {
         while (!dropped.isEmpty() && dropped.peek().endNanos - now <= 0) {
             dropped.remove().reject(new ClientResponse.ReadTimedOut());
         }
-        while (dropped.size() < MAX_DROPPED && !deferred.isEmpty()) {
+        while (dropped.size() < MAX_DROPPED && dropped.size() + inFlight.size() < maxInFlight && !deferred.isEmpty()) {
             Read next = deferred.remove();
             if (next.endNanos - now <= 0) {
                 next.reject(new ClientResponse.ReadTimedOut());
             } else {
+                inFlight.add(next.id());
                 next.execute();
             }
         }
@@ -125,6 +149,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
             return;
         }
         first.reserved.set(reserved);
+        first.checksReserved = 0;
         reserving.add(first);
         first.execute();
         advance();
@@ -136,10 +161,14 @@ final class WaitingReads implements AnswerTurns.Waiter {
      * @return whether it must be called again
      */
     boolean check() {
-        // A read that is executed again may be parked, for as long as its client likes.
-        reservingLong.forEach(read -> window.release(read.takeReserved()));
-        reservingLong = reserving;
-        reserving = new ArrayList<>();
+        for (Read read : reserving) {
+            if (++read.checksReserved >= MAX_CHECKS_RESERVED) {
+                window.release(read.takeReserved());
+            }
+        }
+        reserving.removeIf(read -> read.reserved.get() == 0);
+        maxInFlight += inFlight.size();
+        inFlight.clear();
         // The HTTP port releases memory without telling the queue.
         capacity.turns().grant();
         if (isInTurn && !dropped.isEmpty() && ++checksWithoutTurn >= MAX_CHECKS_WITHOUT_TURN) {
@@ -148,7 +177,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
             rejectAll();
         }
         advance();
-        return !dropped.isEmpty() || !reservingLong.isEmpty();
+        return !dropped.isEmpty() || !deferred.isEmpty() || !reserving.isEmpty();
     }
 
     private void rejectAll() {
@@ -163,9 +192,7 @@ final class WaitingReads implements AnswerTurns.Waiter {
     void close() {
         capacity.turns().leave(this);
         rejectAll();
-        for (List<Read> reads : List.of(reserving, reservingLong)) {
-            reads.forEach(read -> window.release(read.takeReserved()));
-        }
+        reserving.forEach(read -> window.release(read.takeReserved()));
         capacity.turns().grant();
     }
 }

@@ -14,12 +14,15 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Watcher;
 import io.balsa.raft.proto.ClientResponseFrame;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -80,11 +83,17 @@ class ClientMemoryTest {
     private static byte[] frames(int count, ClientRequest request) {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();
         for (int id = 1; id <= count; id++) {
-            byte[] frame = ClientCodec.encode(id, request);
-            frames.writeBytes(ByteBuffer.allocate(4).putInt(frame.length).array());
-            frames.writeBytes(frame);
+            frames.writeBytes(frame(id, request));
         }
         return frames.toByteArray();
+    }
+
+    private static byte[] frame(long id, ClientRequest request) {
+        byte[] frame = ClientCodec.encode(id, request);
+        return ByteBuffer.allocate(4 + frame.length)
+                .putInt(frame.length)
+                .put(frame)
+                .array();
     }
 
     private static ClientResponse next(RawConnection client) throws IOException {
@@ -184,6 +193,39 @@ class ClientMemoryTest {
         await().until(() -> !service.parked.isEmpty());
         assertThat(reads.get()).isLessThan(60);
         service.parked.remove().answer().complete(applied(KEEP_ALIVE));
+    }
+
+    /** A node answers linearizable reads later, on another thread. The first two answers here are dropped. */
+    @Test
+    void deferredReadsThatAreAnsweredLaterAreExecutedFewAtATime() throws Exception {
+        AtomicInteger reads = new AtomicInteger();
+        CompletableFuture<Integer> readsAfterThatTask = new CompletableFuture<>();
+        FakeService service = new FakeService(request -> {
+            if (request.isChange()) {
+                capacity.responses().release(responses.limitBytes());
+                return applied(request);
+            }
+            if (reads.incrementAndGet() == 5) {
+                // Two were dropped and executed again, so deferred reads are being executed now.
+                ThreadExecutorMap.currentExecutor().execute(() -> readsAfterThatTask.complete(reads.get()));
+            }
+            return reads.get() <= 2 ? new ClientResponse.Answer(1, value) : null;
+        });
+        serve(service);
+        RawConnection client = connect();
+        capacity.responses().charge(responses.limitBytes());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.writeBytes(frames(200, READ));
+        bytes.writeBytes(frame(201, KEEP_ALIVE));
+        client.write(bytes.toByteArray());
+        assertThat(next(client)).isInstanceOf(ClientResponse.Applied.class);
+
+        for (int i = 0; i < 200; i++) {
+            FakeService.Parked read = service.parked.poll(Patience.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            read.answer().complete(new ClientResponse.Answer(1, new byte[1]));
+            assertThat(next(client)).isInstanceOf(ClientResponse.Answer.class);
+        }
+        assertThat(readsAfterThatTask.join()).isLessThan(100);
     }
 
     @Test

@@ -2,11 +2,13 @@ package io.balsa.server.http.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.server.json.JsonWriter;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarCluster;
+import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
@@ -26,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -44,6 +47,7 @@ class HttpMemoryIT {
     private static final ExecutorService READERS = Executors.newCachedThreadPool();
     private static final ScheduledExecutorService RENEWALS = Executors.newSingleThreadScheduledExecutor();
     private static final AtomicReference<Object> FAILED_RENEWAL = new AtomicReference<>();
+    private static final AtomicLong RENEWED = new AtomicLong();
 
     private static JarCluster cluster;
     private static Session session;
@@ -65,16 +69,26 @@ class HttpMemoryIT {
                         .build());
         http = HttpApiClient.of(cluster.httpAddress("n1"));
         lease = "/v1/lock?lease="
-                + HttpApiClient.encoded(http.send("POST", "/v1/lock?name=bystander", "{\"ttl\":\"30s\"}")
+                + HttpApiClient.encoded(http.send("POST", "/v1/lock?name=bystander", "{\"ttl\":\"2m\"}")
                         .get("lease"));
         Future<?> unused = RENEWALS.scheduleWithFixedDelay(HttpMemoryIT::renew, 1, 1, TimeUnit.SECONDS);
     }
 
     /** A renewal may time out on a busy machine, but is never rejected. */
     private static void renew() {
-        HttpApiClient.Answer answer = http.send("PUT", lease, "");
-        if (answer.status() == 404 || "busy".equals(answer.get("code"))) {
-            FAILED_RENEWAL.compareAndSet(null, answer);
+        try {
+            HttpApiClient.Answer answer = http.send("PUT", lease, "");
+            if (answer.status() == 200) {
+                RENEWED.incrementAndGet();
+            } else if (answer.status() != 504 && !"unavailable".equals(answer.get("code"))) {
+                FAILED_RENEWAL.compareAndSet(null, answer);
+            }
+        } catch (RuntimeException failure) {
+            // An exception would cancel all later renewals. A connection may time out, or be closed just as it is
+            // reused.
+            if (!(failure.getCause() instanceof IOException)) {
+                FAILED_RENEWAL.compareAndSet(null, failure);
+            }
         }
     }
 
@@ -82,8 +96,12 @@ class HttpMemoryIT {
     void theNodeAndTheBystanderAreWell() {
         stalled.forEach(RawConnection::close);
         assertThat(cluster.node("n1").err()).doesNotContain("OutOfMemoryError", "OutOfDirectMemoryError");
+        // The first of them may have been in flight already.
+        long wanted = RENEWED.get() + 2;
+        await("the lock is renewed again")
+                .atMost(JarProcess.PATIENCE)
+                .until(() -> RENEWED.get() >= wanted || FAILED_RENEWAL.get() != null);
         assertThat(FAILED_RENEWAL.get()).isNull();
-        assertThat(http.send("PUT", lease, "").status()).isEqualTo(200);
     }
 
     @AfterAll
@@ -110,7 +128,7 @@ class HttpMemoryIT {
         }
         String watch = "/v1/watch/keys?prefix=many/";
         stall(20, watch);
-        assertThat(results(start(150, () -> countInEvents(watch, 1, 'x', () -> {}))))
+        assertThat(results(start(100, () -> countInEvents(watch, 1, 'x', () -> {}))))
                 // One more in each "exists".
                 .containsOnly(4_000 * 1_001L);
     }

@@ -252,10 +252,20 @@ function adviceWithoutLeader(members) {
   const voters = members.filter(member => member.role !== 'learner');
   const missing = voters.filter(member => !member.reachable).map(member => `${member.id} (${member.address})`);
   if (missing.length === 0) {
-    return 'All voters are connected. An election usually takes a second. If this lasts, look for slow disks, and at the logs of the nodes.';
+    return 'All voters are connected. An election usually takes a second. If this lasts, look at the logs of the nodes:'
+      + ' they may not reach each other, need further voters for a membership change, or have slow disks.';
   }
-  return `There is no connection to ${missing.join(' and ')}. ${Math.floor(voters.length / 2) + 1} of the ${voters.length} voters must run and`
-    + ' reach each other. Start the missing nodes, or repair the network between them.';
+  return `There is no connection to ${missing.join(' and ')}. ${quorum(voters)}.`
+    + ' Start the missing nodes, or repair the network between them.';
+}
+
+function quorum(voters) {
+  if (voters.every(voter => voter.role === 'voter')) {
+    return `${Math.floor(voters.length / 2) + 1} of the ${voters.length} voters must run and reach each other`;
+  }
+  const without = role => voters.filter(voter => voter.role !== role).map(voter => voter.id).join(', ');
+  return `A majority of ${without('leaving')} and of ${without('entering')} must run and reach each other,`
+    + ' because a membership change is in flight';
 }
 
 new Part('members', async (read, part) => {

@@ -262,6 +262,39 @@ class ConsoleTest {
         visit();
     }
 
+    @Test
+    void duringAMembershipChangeTheAdviceNamesBothMajorities() {
+        assertThat(
+                        (String)
+                                browser.run(
+                                        """
+                const member = (id, role, reachable) => ({id, role, reachable, address: 'host'});
+                return adviceWithoutLeader([member('n1', 'voter', true), member('n2', 'leaving', true),
+                  member('n3', 'entering', false), member('n4', 'learner', false)]);"""))
+                .startsWith("There is no connection to n3 (host). A majority of n1, n3 and of n1, n2 must run");
+    }
+
+    @Test
+    void anEventSourceThatIsOpenedWhileTheNodeStartsGetsItsEvent(@TempDir Path data) {
+        session.keyValues().put("reconnect", "arrived");
+        try (Monitoring port = HttpPorts.open(data, HttpApi.API)) {
+            browser.visit(pageOf(port));
+            browser.run(
+                    """
+                    const log = document.body.appendChild(document.createElement('p'));
+                    log.id = 'log';
+                    const source = new EventSource('/v1/watch/keys?prefix=reconnect');
+                    source.onerror = () => log.append(source.readyState === EventSource.CLOSED ? 'closed ' : 'retrying ');
+                    source.addEventListener('list', event => log.append(event.data));""");
+            browser.awaitText("#log", text -> !text.isEmpty());
+            assertThat(browser.text("#log")).startsWith("retrying");
+            port.show(node);
+            browser.awaitText("#log", text -> text.contains("\"value\":\"arrived\""));
+            browser.visit("about:blank");
+        }
+        visit();
+    }
+
     /** The colour belongs to the text, which changes in the same step. */
     private static void assertHeadline(String style, String beginning) {
         browser.awaitText("#health", text -> text.startsWith(beginning));

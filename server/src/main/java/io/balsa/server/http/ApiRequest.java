@@ -2,6 +2,7 @@ package io.balsa.server.http;
 
 import io.balsa.server.json.JsonFields;
 import io.balsa.server.json.JsonReader;
+import io.balsa.statemachine.StateLimit;
 import io.netty.handler.codec.http.HttpUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -9,25 +10,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** A request to a {@link Resource}: the parameters of its address, and the fields of the JSON object in its body. */
 public final class ApiRequest {
+    /** Responses up to this size are covered by the charge for their connection. */
+    private static final long UNRESERVED_BYTES = PortMemory.CONNECTION_BYTES / 2;
+
     private final Inputs inputs;
     private final Map<String, String> parameters;
     private final JsonFields fields;
     private final Call call;
+    private final ToIntFunction<String> maxValueBytes;
 
-    private ApiRequest(Inputs inputs, Call call) {
+    private ApiRequest(Inputs inputs, Call call, ToIntFunction<String> maxValueBytes) {
         this.inputs = inputs;
         this.parameters = call.parameters();
         this.fields = fields(call);
         this.call = call;
+        this.maxValueBytes = maxValueBytes;
         fields.requireOnly(inputs.fields());
     }
 
     /** @throws ApiException if the body can't be read, or has other fields than the inputs */
     static ApiRequest of(Call call, Inputs inputs) {
-        return new ApiRequest(inputs, call);
+        return of(call, inputs, key -> (int) StateLimit.VALUE_BYTES.value());
+    }
+
+    /** @param maxValueBytes see {@link #maxValueBytesOf} */
+    static ApiRequest of(Call call, Inputs inputs, ToIntFunction<String> maxValueBytes) {
+        return new ApiRequest(inputs, call, maxValueBytes);
     }
 
     private static JsonFields fields(Call call) {
@@ -112,6 +124,11 @@ public final class ApiRequest {
         return fields;
     }
 
+    /** An upper bound of the size of a key's value, as far as this node knows. A write in flight may exceed it. */
+    public int maxValueBytesOf(String key) {
+        return maxValueBytes.applyAsInt(key);
+    }
+
     /**
      * Reserves memory for a response that may be large, and then starts the work that makes it. Requests wait for memory in turn.
      *
@@ -119,6 +136,9 @@ public final class ApiRequest {
      * @return fails with status 503 if there is no capacity in time; the work is not started then
      */
     public CompletableFuture<Page> withCapacity(long bytes, Supplier<CompletableFuture<Page>> work) {
+        if (bytes <= UNRESERVED_BYTES) {
+            return work.get();
+        }
         Allowance memory = call.memory().responses();
         Allowance.Hold hold = memory.reserve(bytes);
         CompletableFuture<Page> made = hold.granted().isDone()
@@ -135,6 +155,16 @@ public final class ApiRequest {
             hold.release();
         });
         return page;
+    }
+
+    /**
+     * Checks that a response can be larger than its reservation. The connection charges its real size.
+     *
+     * @throws ApiException with status 503 if these further bytes do not fit now
+     */
+    public void requireCapacity(long bytes) {
+        Allowance memory = call.memory().responses();
+        memory.tryReserve(bytes).orElseThrow(memory::exhausted).release();
     }
 
     private CompletableFuture<Void> inTime(Allowance.Hold hold, Allowance memory) {

@@ -115,8 +115,10 @@ public final class Monitoring implements AutoCloseable {
 
     private CompletableFuture<Page> answer(Api.Served route, Call call) {
         String operation = route.method() + " " + route.path();
-        Function<Users.User, CompletableFuture<Page>> answer = user ->
-                route.resource().answer(user.clientAt(call.client().host()), ApiRequest.of(call, route.inputs()));
+        Function<Users.User, CompletableFuture<Page>> answer = user -> route.resource()
+                .answer(
+                        user.clientAt(call.client().host()),
+                        ApiRequest.of(call, route.inputs(), node.orElseThrow()::maxValueBytesOf));
         return route.mayWait() ? gate.answerLater(call, operation, answer) : gate.answer(call, operation, answer);
     }
 

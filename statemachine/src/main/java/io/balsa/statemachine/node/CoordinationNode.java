@@ -25,6 +25,7 @@ import io.balsa.raft.port.Transport;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.session.Session;
@@ -41,7 +42,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -59,7 +59,7 @@ public final class CoordinationNode implements AutoCloseable {
     private final MemberMessages memberMessages;
     private final FailureCounts refusals;
     private final Optional<TlsContext> tls;
-    private final BooleanSupplier hasServices;
+    private final CoordinationStateMachine stateMachine;
     private final MemoryBudget memory;
     private final Runnable closeAll;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -73,7 +73,7 @@ public final class CoordinationNode implements AutoCloseable {
             MemberMessages memberMessages,
             FailureCounts refusals,
             Optional<TlsContext> tls,
-            BooleanSupplier hasServices,
+            CoordinationStateMachine stateMachine,
             MemoryBudget memory,
             Runnable closeAll) {
         this.clientAddress = clientAddress;
@@ -84,7 +84,7 @@ public final class CoordinationNode implements AutoCloseable {
         this.memberMessages = memberMessages;
         this.refusals = refusals;
         this.tls = tls;
-        this.hasServices = hasServices;
+        this.stateMachine = stateMachine;
         this.memory = memory;
         this.closeAll = closeAll;
     }
@@ -109,9 +109,8 @@ public final class CoordinationNode implements AutoCloseable {
      * of a cluster may start in any order, minutes apart. A new cluster begins when all members have been connected once.
      *
      * @param timeout the longest time to wait
-     * @throws io.balsa.raft.port.NotReadyException after the timeout, with the reason for each member that can't be reached;
-     *     at once if the node has halted, was closed or was removed from the cluster; or if the calling thread is
-     *     interrupted, which it stays
+     * @throws io.balsa.raft.port.NotReadyException after the timeout, with the reason for each member that can't be reached; at once if the
+     *     node has halted, was closed or was removed from the cluster; or if the calling thread is interrupted, which it stays
      */
     public void awaitReady(Duration timeout) {
         sessions.awaitReady(timeout);
@@ -125,6 +124,11 @@ public final class CoordinationNode implements AutoCloseable {
     /** The memory budget of this node, with what is used of each share. */
     public MemoryBudget memory() {
         return memory;
+    }
+
+    /** An upper bound of the bytes of a key's value in this node's state, which may lag behind the leader's. Does not block. */
+    public int maxValueBytesOf(String key) {
+        return stateMachine.maxValueBytesOf(key);
     }
 
     /** For {@link NodeMetrics}. */
@@ -157,10 +161,7 @@ public final class CoordinationNode implements AutoCloseable {
         return node.figures().leaderUnchanged();
     }
 
-    /**
-     * The last leaders that this node has known since it started, at most 100, the latest first. The first of the list is the present
-     * leader, if {@link #status} has one.
-     */
+    /** The last leaders known since this node started, at most 100, the latest first. That is the current leader, if {@link #status} has one. */
     public List<Leadership> leaderships() {
         return node.leaderships();
     }
@@ -249,7 +250,7 @@ public final class CoordinationNode implements AutoCloseable {
 
     /** Whether a service instance is registered in the cluster, as far as this node knows. */
     public boolean hasServices() {
-        return hasServices.getAsBoolean();
+        return stateMachine.heapUse().services() > 0;
     }
 
     /**
@@ -304,8 +305,7 @@ public final class CoordinationNode implements AutoCloseable {
         }
 
         /**
-         * Adds a member of the cluster. Call it once for each member, also for this node. Each member has its own name and
-         * address.
+         * Adds a member of the cluster. Call it once for each member, also for this node. Each member has its own name and address.
          *
          * <p>At the first start, these are the founders of the cluster. Later, the data of the node say who the members are, and this list only
          * where to find them. If it differs, the node logs a warning with the way to change the members.
@@ -439,7 +439,7 @@ public final class CoordinationNode implements AutoCloseable {
             return this;
         }
 
-        /** See {@link io.balsa.statemachine.CoordinationStateMachine#tell}. */
+        /** See {@link CoordinationStateMachine#tell}. */
         Builder story(BiConsumer<Long, List<String>> listener) {
             this.story = Optional.of(listener);
             return this;

@@ -127,7 +127,7 @@ final class NodeAssembly {
                 description.memberMessages.apply(transport.memberMessages()),
                 commands.refusals(),
                 tls.context(),
-                () -> stateMachine.heapUse().services() > 0,
+                stateMachine,
                 memory,
                 parts::close);
     }

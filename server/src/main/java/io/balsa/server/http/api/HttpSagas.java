@@ -36,12 +36,7 @@ final class HttpSagas {
                     false,
                     Inputs.of("name", "id"),
                     withCapacity(HttpApi.VALUE_MEMORY_BYTES, HttpSagas::show)),
-            new Served(
-                    "POST",
-                    SAGA,
-                    false,
-                    Inputs.of("name", "id").withBody("decision"),
-                    withCapacity(HttpApi.VALUE_MEMORY_BYTES, HttpSagas::decide)));
+            new Served("POST", SAGA, false, Inputs.of("name", "id").withBody("decision"), HttpSagas::decide));
 
     private HttpSagas() {}
 

@@ -11,7 +11,6 @@ import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.transaction.Action;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** The request of the HTTP port that executes a transaction. */
 final class HttpTransactions {
@@ -26,11 +25,22 @@ final class HttpTransactions {
 
     private static CompletableFuture<Page> commit(StateClient client, ApiRequest request) {
         TransactionRequest transaction = TransactionRequest.of(request.body());
-        boolean readsValues = Stream.concat(transaction.then().stream(), transaction.otherwise().stream())
-                .anyMatch(action -> action.content() instanceof Action.Get);
-        return readsValues
-                ? request.withCapacity(HttpApi.VALUE_MEMORY_BYTES, () -> commit(client, transaction))
-                : commit(client, transaction);
+        long bytes = Math.max(bytesRead(transaction.then(), request), bytesRead(transaction.otherwise(), request));
+        return request.withCapacity(Math.min(bytes, HttpApi.VALUE_MEMORY_BYTES), () -> commit(client, transaction));
+    }
+
+    /** An upper bound of the values that the steps read, which may be those that earlier steps have written. */
+    private static long bytesRead(List<TransactionRequest.Part<Action>> steps, ApiRequest request) {
+        long bytes = 0;
+        int largestWritten = 0;
+        for (TransactionRequest.Part<Action> step : steps) {
+            if (step.content() instanceof Action.Put put) {
+                largestWritten = Math.max(largestWritten, put.value().length);
+            } else if (step.content() instanceof Action.Get get) {
+                bytes += Math.max(largestWritten, request.maxValueBytesOf(get.key()));
+            }
+        }
+        return bytes;
     }
 
     private static CompletableFuture<Page> commit(StateClient client, TransactionRequest transaction) {

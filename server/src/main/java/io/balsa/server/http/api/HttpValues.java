@@ -46,12 +46,19 @@ final class HttpValues {
         String key = request.parameter("name");
         long revision = request.number("revision", 0);
         ReadConsistency consistency = consistency(request, ReadConsistency.LINEARIZABLE);
-        return request.withCapacity(HttpApi.VALUE_MEMORY_BYTES, () -> (revision == 0
+        // The node knows only the size of the current value.
+        long bytes = revision == 0 ? request.maxValueBytesOf(key) : HttpApi.VALUE_MEMORY_BYTES;
+        return request.withCapacity(bytes, () -> (revision == 0
                         ? client.keyValues().getAsync(key, consistency)
                         : client.keyValues().getAtAsync(key, revision))
                 .thenApply(found -> {
                     if (found.isEmpty()) {
                         throw new ApiException(404, "not_found", "'" + key + "' has no value", KeyJson.of(key, found));
+                    }
+                    if (found.get().value().length > bytes) {
+                        // It has grown meanwhile. Otherwise one write could enlarge all reads in flight beyond the
+                        // budget.
+                        request.requireCapacity(found.get().value().length - bytes);
                     }
                     return Page.json(KeyJson.of(key, found));
                 }));
@@ -80,12 +87,12 @@ final class HttpValues {
                 throw ApiException.invalid("expectAbsent and expectRevision exclude each other");
             }
             return request.withCapacity(
-                    HttpApi.VALUE_MEMORY_BYTES, () -> compareAndSet(client, key, Expected.absent(), value, lifetime));
+                    request.maxValueBytesOf(key), () -> compareAndSet(client, key, Expected.absent(), value, lifetime));
         }
         if (revision.isPresent()) {
             Expected expected = Expected.revision(revision.get());
             return request.withCapacity(
-                    HttpApi.VALUE_MEMORY_BYTES, () -> compareAndSet(client, key, expected, value, lifetime));
+                    request.maxValueBytesOf(key), () -> compareAndSet(client, key, expected, value, lifetime));
         }
         KeyValues values = client.keyValues();
         return lifetime.map(life -> values.putAsync(key, value, life))

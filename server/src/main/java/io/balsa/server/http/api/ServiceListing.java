@@ -21,6 +21,12 @@ final class ServiceListing {
 
     private static final long PAGE_MEMORY_BYTES = 3 * StateLimit.ANSWER_BYTES.value();
 
+    /** Most services have few instances. Their list must not wait for the memory of a full page, which is all that watches have. */
+    private static final int FEW_INSTANCES = 16;
+
+    /** An instance is held encoded and decoded. Its JSON is charged when it is queued. */
+    private static final long INSTANCE_MEMORY_BYTES = 2 * StateLimit.INSTANCE_BYTES.value();
+
     private final StateClient client;
     private final String name;
     private final EventStream stream;
@@ -40,9 +46,9 @@ final class ServiceListing {
     /** Sends the list, or ends the stream. Returns the index of the list. Called once. */
     long send() {
         try {
-            boolean more = true;
+            boolean more = !sendIfAtMost(1) && !sendIfAtMost(FEW_INSTANCES);
             while (more) {
-                more = stream.withCapacity(PAGE_MEMORY_BYTES, this::sendPage);
+                more = stream.withCapacity(PAGE_MEMORY_BYTES, () -> sendPage(read(INSTANCES_PER_PAGE)));
             }
             return index;
         } catch (RuntimeException failure) {
@@ -53,10 +59,24 @@ final class ServiceListing {
         }
     }
 
-    /** Returns whether another page follows. */
-    private boolean sendPage() {
-        ServicePage page = client.servicePageAsync(name, last, INSTANCES_PER_PAGE, ReadConsistency.SESSION)
+    /** Sends the whole list if it is so short, and returns whether it was. Otherwise sends nothing, so that a list is split no more often. */
+    private boolean sendIfAtMost(int instances) {
+        return stream.withCapacity(instances * INSTANCE_MEMORY_BYTES, () -> {
+            ServicePage page = read(instances);
+            if (!page.more()) {
+                sendPage(page);
+            }
+            return !page.more();
+        });
+    }
+
+    private ServicePage read(int limit) {
+        return client.servicePageAsync(name, last, limit, ReadConsistency.SESSION)
                 .join();
+    }
+
+    /** Returns whether another page follows. */
+    private boolean sendPage(ServicePage page) {
         if (event == null) {
             index = page.index();
             event = stream.sendInPages(eventId.apply(index), "list", Map.of("index", index), "services");

@@ -22,6 +22,8 @@ public final class ProcessLimits {
 
     /** The maximum direct memory in bytes: {@code -XX:MaxDirectMemorySize}, or else the maximum heap. */
     public static long directBytes() {
+        // This is the first use of Netty in a node.
+        ClassUnloading.prepare();
         long bytes = PlatformDependent.maxDirectMemory();
         return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
     }

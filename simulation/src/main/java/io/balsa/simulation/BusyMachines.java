@@ -15,6 +15,7 @@ final class BusyMachines {
     private final World world;
     private final SplittableRandom random;
     private int period;
+    private long maxWaitNanos;
 
     BusyMachines(Cluster cluster) {
         this.cluster = cluster;
@@ -24,6 +25,23 @@ final class BusyMachines {
 
     /** Makes all machines busy for a time. */
     void begin(long nanos) {
+        begin(nanos, LONGEST_WAIT_NANOS);
+    }
+
+    /**
+     * Makes all machines as busy as a leader must endure. That depends on the shortest election timeout: a follower that runs is right to
+     * replace a leader that is silent for two of them.
+     */
+    void beginTolerably(long nanos) {
+        long timeoutNanos = cluster.nodes().stream()
+                .mapToLong(node -> node.electionTimeout().toNanos())
+                .min()
+                .orElseThrow();
+        begin(nanos, Math.min(LONGEST_WAIT_NANOS, timeoutNanos / 5 * 6));
+    }
+
+    private void begin(long nanos, long newMaxWaitNanos) {
+        maxWaitNanos = newMaxWaitNanos;
         period++;
         int begun = period;
         long untilNanos = world.nowNanos() + nanos;
@@ -39,7 +57,7 @@ final class BusyMachines {
         if (period != begun || world.nowNanos() >= untilNanos) {
             return;
         }
-        long wait = random.nextLong(LONGEST_WAIT_NANOS);
+        long wait = random.nextLong(maxWaitNanos);
         node.standStill(wait);
         world.after(wait + random.nextLong(LONGEST_RUN_NANOS), () -> waitForProcessor(node, begun, untilNanos));
     }

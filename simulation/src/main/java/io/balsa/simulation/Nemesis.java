@@ -95,6 +95,13 @@ final class Nemesis {
         return true;
     }
 
+    /** Like {@link #occupyMachines}, but only as much as must not cost a leader its role. */
+    boolean occupyMachinesTolerably(long nanos) {
+        busyMachines.beginTolerably(nanos);
+        note("for " + nanos / MILLI + " ms, all servers wait for processors");
+        return true;
+    }
+
     boolean isCalm() {
         return calm;
     }

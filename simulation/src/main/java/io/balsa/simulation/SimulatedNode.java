@@ -225,6 +225,10 @@ final class SimulatedNode {
         }
     }
 
+    Duration electionTimeout() {
+        return electionTimeout;
+    }
+
     /** Restarts the process with another election timeout. */
     void restartWith(Duration newElectionTimeout) {
         kill();

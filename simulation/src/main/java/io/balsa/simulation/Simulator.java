@@ -291,7 +291,7 @@ public final class Simulator {
             throw world.fail("stability", "the leadership changes although there are no faults");
         }
         if (cluster.plan().kinds().contains(Fault.BUSY_MACHINES)) {
-            cluster.nemesis().occupyMachines(BUSY_NANOS);
+            cluster.nemesis().occupyMachinesTolerably(BUSY_NANOS);
             world.runUntil(world.nowNanos() + BUSY_NANOS);
             if (cluster.ledger().terms() != terms) {
                 throw world.fail("stability", "the leadership changes only because all machines are busy");

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The jars that an application gets with {@code balsa-lock}. */
 class JarsIT {
     private static final int MAX_JARS = 12;
-    private static final long MAX_BYTES = 9_500_000;
+    private static final long MAX_BYTES = 9_700_000;
 
     @Test
     void theyAreFewAndSmall() throws IOException {

@@ -34,30 +34,30 @@
   </scm>
 
   <modules>
-    <module>bom</module>
-    <module>test-rules</module>
+    <module>integrations/bom</module>
+    <module>verification/test-rules</module>
     <module>raft</module>
     <module>statemachine</module>
-    <module>fuzz</module>
-    <module>backends</module>
+    <module>verification/fuzz</module>
+    <module>integrations/backends</module>
     <module>lock</module>
     <module>discovery</module>
-    <module>contracts</module>
+    <module>verification/contracts</module>
     <module>cap</module>
     <module>transaction</module>
-    <module>testing</module>
-    <module>spring-boot-starter</module>
+    <module>verification/testing</module>
+    <module>integrations/spring-boot-starter</module>
     <module>examples/spring-boot</module>
     <module>examples</module>
-    <module>compatibility</module>
-    <module>simulation</module>
+    <module>verification/compatibility</module>
+    <module>verification/simulation</module>
     <module>examples/mistakes</module>
     <module>server</module>
     <module>bench</module>
   </modules>
 
   <properties>
-    <!-- PLACEHOLDER: the address of the public repository. bom/pom.xml has it too; PublishedPomsTest compares them. -->
+    <!-- PLACEHOLDER: the address of the public repository. integrations/bom/pom.xml has it too; PublishedPomsTest compares them. -->
     <balsa.url>https://balsa.example/balsa</balsa.url>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -134,9 +134,9 @@
     <!-- Error Prone looks for certain errors in tests. Its warnings take more than half of their compilation, and come with the profile slow. -->
     <balsa.test.checks>-XepDisableAllWarnings</balsa.test.checks>
     <!-- The classes of the module test-rules. -->
-    <balsa.test.rules>${maven.multiModuleProjectDirectory}/test-rules/target/classes</balsa.test.rules>
+    <balsa.test.rules>${maven.multiModuleProjectDirectory}/verification/test-rules/target/classes</balsa.test.rules>
     <!-- Tests that take longer, with those of Failsafe, run with the profile slow. Surefire reads patterns from this file. -->
-    <balsa.test.slow>${maven.multiModuleProjectDirectory}/test-rules/slow-tests.txt</balsa.test.slow>
+    <balsa.test.slow>${maven.multiModuleProjectDirectory}/verification/test-rules/slow-tests.txt</balsa.test.slow>
     <skipITs>true</skipITs>
     <!-- Which tests run, by tag; all without a tag of their own if empty. See the profiles. -->
     <balsa.test.groups/>
@@ -659,7 +659,7 @@
               <bundledSignature>jdk-unsafe</bundledSignature>
             </bundledSignatures>
             <signaturesFiles>
-              <signaturesFile>${maven.multiModuleProjectDirectory}/test-rules/forbidden-calls.txt</signaturesFile>
+              <signaturesFile>${maven.multiModuleProjectDirectory}/verification/test-rules/forbidden-calls.txt</signaturesFile>
             </signaturesFiles>
             <failOnUnsupportedJava>false</failOnUnsupportedJava>
           </configuration>

@@ -47,7 +47,6 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>docs/**</include>
-        <include>monitoring/**</include>
         <include>deploy/**</include>
         <include>examples/**</include>
       </includes>
@@ -57,6 +56,12 @@
         <exclude>docs/releasing.md</exclude>
         <exclude>examples/**/target/**</exclude>
       </excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <!-- Installations refer to the alert rules and the dashboard by this path. -->
+    <fileSet>
+      <directory>../deploy/monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>

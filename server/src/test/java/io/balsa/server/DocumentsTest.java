@@ -43,7 +43,7 @@ class DocumentsTest {
 
     @Test
     void theExampleOfATestIsTheOneThatRuns() {
-        List<String> source = Repository.lines("testing/src/test/java/io/balsa/testing/OrdersTest.java");
+        List<String> source = Repository.lines("verification/testing/src/test/java/io/balsa/testing/OrdersTest.java");
         assertThat(Repository.lines("docs/embedding.md"))
                 .containsSequence(source.subList(
                         indexOf(source, "// docs/embedding.md begins here.") + 1,

@@ -76,7 +76,7 @@ class PrometheusIT {
     private Process startPrometheus(int port, List<Integer> targets) throws IOException {
         Files.writeString(
                 directory.resolve("alerts.yml"),
-                Files.readString(Repository.file("monitoring/prometheus-alerts.yml"))
+                Files.readString(Repository.file("deploy/monitoring/prometheus-alerts.yml"))
                         .replaceAll("(?m)^( +for:) .*$", "$1 0s"));
         Path configuration = Files.writeString(
                 directory.resolve("prometheus.yml"),

@@ -20,7 +20,7 @@ import org.w3c.dom.NodeList;
 /** The POMs of the published artifacts meet the rules of Maven Central, and depend only on published artifacts. */
 class PublishedPomsTest {
     private static final Element ROOT = pom("pom.xml");
-    private static final Element BOM = pom("bom/pom.xml");
+    private static final Element BOM = pom("integrations/bom/pom.xml");
     private static final Map<String, Element> PUBLISHED = modules()
             .map(module -> pom(module + "/pom.xml"))
             .collect(Collectors.toMap(pom -> text(pom, "artifactId"), pom -> pom));
@@ -86,7 +86,7 @@ class PublishedPomsTest {
     /** Without a module name, Java derives it from the name of the file, so it would change with the file. */
     @Test
     void eachJarHasAModuleName() {
-        assertThat(modules().filter(module -> !module.equals("bom")))
+        assertThat(modules().filter(module -> !module.equals("integrations/bom")))
                 .isNotEmpty()
                 .allSatisfy(module -> {
                     Path description = Repository.file(module).resolve("src/main/module/module-info.java");

@@ -47,7 +47,7 @@ public final class ServerJar {
             return false;
         }
         FileTime made = Files.getLastModifiedTime(jar);
-        for (String module : List.of("raft", "statemachine", "lock", "simulation", "server")) {
+        for (String module : List.of("raft", "statemachine", "lock", "verification/simulation", "server")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "target", "classes"))) {
                 for (Path file : files.toList()) {
                     if (Files.getLastModifiedTime(file).compareTo(made) > 0) {

@@ -21,7 +21,8 @@ class ChronicleLibraryTest {
     @Test
     void theVersionIsThatOfTheBomAndOfThisBuild() throws IOException {
         String[] library = ChronicleLogStorage.LIBRARY.split(":", -1);
-        assertThat(Files.readString(Path.of("..", "bom", "pom.xml")).replaceAll("\\s+", ""))
+        assertThat(Files.readString(Path.of("..", "integrations", "bom", "pom.xml"))
+                        .replaceAll("\\s+", ""))
                 .contains("<groupId>" + library[0] + "</groupId><artifactId>" + library[1] + "</artifactId><version>"
                         + library[2] + "</version>");
         assertThat(Files.readString(Path.of("..", "pom.xml")))

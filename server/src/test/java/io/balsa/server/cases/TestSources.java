@@ -38,9 +38,9 @@ final class TestSources {
     /** All tags of cases. */
     static List<TaggedTest> tagged() {
         TestSources sources = new TestSources();
-        try (Stream<Path> modules = Files.list(Repository.file(""))) {
+        try (Stream<Path> modules = Files.walk(Repository.file(""), 2)) {
             // The suites that other authors run too.
-            sources.readAll(Repository.file("contracts/src/main/java"));
+            sources.readAll(Repository.file("verification/contracts/src/main/java"));
             for (Path module : modules.sorted().toList()) {
                 Path tests = module.resolve("src/test/java");
                 if (Files.isDirectory(tests)) {

@@ -34,8 +34,8 @@ class MonitoringFilesTest {
     @Test
     void eachMetricOfTheRulesAndOfTheDashboardIsServed(@TempDir Path directory) {
         Set<String> used = new TreeSet<>();
-        used.addAll(metrics("monitoring/prometheus-alerts.yml", "expr:"));
-        used.addAll(metrics("monitoring/grafana-dashboard.json", "\"expr\":"));
+        used.addAll(metrics("deploy/monitoring/prometheus-alerts.yml", "expr:"));
+        used.addAll(metrics("deploy/monitoring/grafana-dashboard.json", "\"expr\":"));
         assertThat(used).contains("balsa_raft_leader_known", "balsa_data_size_bytes", "disk_free_bytes");
 
         String first = "127.0.0.1:" + LocalPorts.free();
@@ -77,7 +77,8 @@ class MonitoringFilesTest {
                         "promtool",
                         "test",
                         "rules",
-                        Repository.file("monitoring/prometheus-alerts-test.yml").toString())
+                        Repository.file("deploy/monitoring/prometheus-alerts-test.yml")
+                                .toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

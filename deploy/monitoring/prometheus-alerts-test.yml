@@ -1,0 +1,114 @@
+# Lets each alert fire once: promtool test rules deploy/monitoring/prometheus-alerts-test.yml
+rule_files: [prometheus-alerts.yml]
+evaluation_interval: 15s
+tests:
+  - name: a healthy cluster
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
+      - {series: 'balsa_process_pause_seconds_sum{cluster="c",node="n1"}', values: '0+0.1x80'}
+      - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '9000000x80'}
+      - {series: 'balsa_tls_certificate_ends_soon{cluster="c",node="n1"}', values: '0x80'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x80'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n2"}', values: '1x80'}
+      - {series: 'balsa_raft_term{cluster="c",node="n1",instance="i",job="j"}', values: '7x80'}
+      - {series: 'balsa_raft_leader_changes_total{cluster="c",node="n1"}', values: '1x80'}
+      - {series: 'balsa_raft_follower_silence_seconds{cluster="c",node="n1",member="n2"}', values: '0.1x80'}
+      - {series: 'balsa_raft_follower_lag_entries{cluster="c",node="n1",member="n2"}', values: '20x80'}
+      - {series: 'balsa_raft_follower_round_trip_seconds{cluster="c",node="n1",member="n2"}', values: '0.002x80'}
+      - {series: 'balsa_raft_log_sync_seconds_bucket{cluster="c",node="n1",le="0.001"}', values: '0+100x80'}
+      - {series: 'balsa_raft_log_sync_seconds_bucket{cluster="c",node="n1",le="+Inf"}', values: '0+100x80'}
+      - {series: 'balsa_requests_failed_total{cluster="c",node="n1",kind="command",reason="not_leader"}', values: '0+1000x80'}
+      - {series: 'balsa_state_lock_wait_seconds{cluster="c",node="n1",lock="l"}', values: '20x80'}
+      - {series: 'balsa_state_size_bytes{cluster="c",node="n1"}', values: '100x80'}
+      - {series: 'balsa_state_limit_bytes{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'jvm_gc_live_data_size_bytes{instance="i",job="j"}', values: '100x80'}
+      - {series: 'jvm_gc_max_data_size_bytes{instance="i",job="j"}', values: '1000x80'}
+      - {series: 'disk_free_bytes{instance="i",job="j",path="data"}', values: '500x80'}
+      - {series: 'disk_total_bytes{instance="i",job="j",path="data"}', values: '1000x80'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS) or vector(0)', eval_time: 20m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: all nodes are down, or refuse the scrape
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x10 0x70'}
+      - {series: 'up{job="balsa",instance="k"}', values: '1x10 0x70'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x10 stale'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="BalsaIsDown"}', value: 1}]}
+  - name: no node is configured
+    interval: 15s
+    input_series:
+      - {series: 'up{job="other",instance="i"}', values: '1x80'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="BalsaIsDown"}', value: 1}]}
+  - name: no leader
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '0x80'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n2"}', values: '0x80'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="BalsaHasNoLeader"}', value: 1}]}
+  - name: everything else
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
+      - {series: 'up{job="balsa",instance="k"}', values: '0x80'}
+      - {series: 'balsa_process_pause_seconds_sum{cluster="c",node="n1"}', values: '0+3x80'}
+      - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '90000x80'}
+      - {series: 'balsa_tls_certificate_ends_soon{cluster="c",node="n1"}', values: '1x80'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x80'}
+      - {series: 'balsa_raft_leader_known{cluster="c",node="n2"}', values: '0x80'}
+      - {series: 'balsa_raft_term{cluster="c",node="n1",instance="i",job="j"}', values: '7x80'}
+      - {series: 'balsa_raft_leader_changes_total{cluster="c",node="n1"}', values: '1+1x80'}
+      - {series: 'balsa_raft_follower_silence_seconds{cluster="c",node="n1",member="n2"}', values: '30x80'}
+      - {series: 'balsa_raft_follower_silence_seconds{cluster="c",node="n1",member="n3"}', values: '0.1x80'}
+      - {series: 'balsa_raft_follower_lag_entries{cluster="c",node="n1",member="n2"}', values: '20000x80'}
+      - {series: 'balsa_raft_follower_lag_entries{cluster="c",node="n1",member="n3"}', values: '20000x80'}
+      - {series: 'balsa_raft_follower_round_trip_seconds{cluster="c",node="n1",member="n2"}', values: '0.3x80'}
+      - {series: 'balsa_raft_follower_round_trip_seconds{cluster="c",node="n1",member="n3"}', values: '0.3x80'}
+      - {series: 'balsa_raft_log_sync_seconds_bucket{cluster="c",node="n1",le="0.1"}', values: '0+90x80'}
+      - {series: 'balsa_raft_log_sync_seconds_bucket{cluster="c",node="n1",le="0.25"}', values: '0+100x80'}
+      - {series: 'balsa_raft_log_sync_seconds_bucket{cluster="c",node="n1",le="+Inf"}', values: '0+100x80'}
+      - {series: 'balsa_requests_failed_total{cluster="c",node="n1",kind="command",reason="busy"}', values: '0+1000x80'}
+      - {series: 'balsa_state_lock_wait_seconds{cluster="c",node="n1",lock="l"}', values: '1000x80'}
+      - {series: 'balsa_state_size_bytes{cluster="c",node="n1"}', values: '900x80'}
+      - {series: 'balsa_state_limit_bytes{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'balsa_memory_used_bytes{cluster="c",node="n1",share="responses"}', values: '950x80'}
+      - {series: 'balsa_memory_limit_bytes{cluster="c",node="n1",share="responses"}', values: '1000x80'}
+      - {series: 'balsa_memory_used_bytes{cluster="c",node="n1",share="history"}', values: '1000x80'}
+      - {series: 'balsa_memory_limit_bytes{cluster="c",node="n1",share="history"}', values: '1000x80'}
+      - {series: 'balsa_memory_used_bytes{cluster="c",node="n1",share="watches"}', values: '500x80'}
+      - {series: 'balsa_memory_limit_bytes{cluster="c",node="n1",share="watches"}', values: '1000x80'}
+      - {series: 'balsa_connections_open{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'balsa_connections_limit{cluster="c",node="n1"}', values: '1000x80'}
+      - {series: 'balsa_connections_rejected_total{cluster="c",node="n1"}', values: '0+5x80'}
+      - {series: 'balsa_connections_open{cluster="c",node="n2"}', values: '500x80'}
+      - {series: 'balsa_connections_limit{cluster="c",node="n2"}', values: '1000x80'}
+      - {series: 'balsa_connections_rejected_total{cluster="c",node="n2"}', values: '7x80'}
+      - {series: 'jvm_gc_live_data_size_bytes{instance="i",job="j"}', values: '900x80'}
+      - {series: 'jvm_gc_max_data_size_bytes{instance="i",job="j"}', values: '1000x80'}
+      - {series: 'disk_free_bytes{instance="i",job="j",path="data"}', values: '50x80'}
+      - {series: 'disk_total_bytes{instance="i",job="j",path="data"}', values: '1000x80'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="BalsaNodeHasNoLeader"}', value: 1}
+          - {labels: '{alertname="BalsaNodeIsDown"}', value: 1}
+          - {labels: '{alertname="BalsaStandsStill"}', value: 1}
+          - {labels: '{alertname="BalsaCertificateEnds"}', value: 1}
+          - {labels: '{alertname="BalsaMemberIsSilent"}', value: 1}
+          - {labels: '{alertname="BalsaMemberLags"}', value: 1}
+          - {labels: '{alertname="BalsaNetworkIsSlow"}', value: 1}
+          - {labels: '{alertname="BalsaLeaderChangesOften"}', value: 1}
+          - {labels: '{alertname="BalsaSyncIsSlow"}', value: 1}
+          - {labels: '{alertname="BalsaRefusesRequests"}', value: 1}
+          - {labels: '{alertname="BalsaLockWaitIsLong"}', value: 1}
+          - {labels: '{alertname="BalsaStateIsNearlyFull"}', value: 1}
+          - {labels: '{alertname="BalsaMemoryShareIsExhausted"}', value: 1}
+          - {labels: '{alertname="BalsaConnectionsNearLimit"}', value: 1}
+          - {labels: '{alertname="BalsaRejectsConnections"}', value: 1}
+          - {labels: '{alertname="BalsaHeapIsNearlyFull"}', value: 1}
+          - {labels: '{alertname="BalsaDiskIsNearlyFull"}', value: 1}

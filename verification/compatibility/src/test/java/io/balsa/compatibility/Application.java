@@ -1,0 +1,136 @@
+package io.balsa.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A Maven project outside the checkout, whose POM has what the documents tell. */
+final class Application {
+    private static final Path ROOT = Path.of(System.getProperty("basedir", ""), "..", "..")
+            .toAbsolutePath()
+            .normalize();
+
+    /** What an application gets, with the directory of each. */
+    private static final Map<String, String> ARTIFACTS = Map.of(
+            "balsa-bom", "integrations/bom",
+            "balsa-raft", "raft",
+            "balsa-statemachine", "statemachine",
+            "balsa-backends", "integrations/backends",
+            "balsa-lock", "lock",
+            "balsa-spring-boot-starter", "integrations/spring-boot-starter");
+
+    private final Path directory;
+    private final Path repository;
+
+    /**
+     * @param directory of the project
+     * @param repository the local repository of Maven
+     */
+    Application(Path directory, Path repository) {
+        this.directory = directory;
+        this.repository = repository;
+    }
+
+    /** Does what {@code mvn install} does in a clone of Balsa. */
+    static void installBalsa(Path repository) throws IOException {
+        String version = Files.readString(ROOT.resolve("integrations/bom/pom.xml"))
+                .split("<version>", 2)[1]
+                .split("<", 2)[0];
+        install(repository, "balsa", version, ROOT.resolve("pom.xml"), "pom");
+        for (Map.Entry<String, String> artifact : ARTIFACTS.entrySet()) {
+            Path module = ROOT.resolve(artifact.getValue());
+            install(repository, artifact.getKey(), version, module.resolve("pom.xml"), "pom");
+            Path jar = module.resolve("target").resolve(artifact.getKey() + "-" + version + ".jar");
+            if (!artifact.getKey().equals("balsa-bom")) {
+                install(repository, artifact.getKey(), version, jar, "jar");
+            }
+        }
+    }
+
+    private static void install(Path repository, String artifact, String version, Path file, String type)
+            throws IOException {
+        Path place = repository.resolve(Path.of("io", "balsa", artifact, version));
+        Files.createDirectories(place);
+        Files.copy(file, place.resolve(artifact + "-" + version + "." + type));
+    }
+
+    /** The part of a document's XML that names the artifact. */
+    static String fromDocument(String document, String artifact) throws IOException {
+        return Stream.of(Files.readString(ROOT.resolve(document)).split("```"))
+                .filter(block -> block.startsWith("xml") && block.contains("<artifactId>" + artifact + "<"))
+                .findFirst()
+                .orElseThrow()
+                .substring("xml".length());
+    }
+
+    Application with(Path source, String name) throws IOException {
+        Path target = directory.resolve("src/main/java").resolve(name);
+        Files.createDirectories(target.getParent());
+        Files.copy(ROOT.resolve("verification/compatibility/src/test").resolve(source), target);
+        return this;
+    }
+
+    /**
+     * Writes the POM, and builds the project. The test is skipped if Maven can't download what it needs, except in continuous integration.
+     *
+     * @param parts of the POM
+     */
+    void build(String phase, String... parts) throws Exception {
+        Files.createDirectories(directory);
+        Files.writeString(
+                directory.resolve("pom.xml"),
+                """
+                <project xmlns="http://maven.apache.org/POM/4.0.0">
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>shop</groupId>
+                  <artifactId>shop</artifactId>
+                  <version>1</version>
+                  <properties>
+                    <maven.compiler.source>17</maven.compiler.source>
+                    <maven.compiler.target>17</maven.compiler.target>
+                    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+                  </properties>
+                """
+                        + String.join("\n", parts) + "</project>");
+        Path log = directory.resolve("maven.log");
+        int exitCode = new ProcessBuilder(
+                        "mvn",
+                        "--batch-mode",
+                        "--no-transfer-progress",
+                        "-Dmaven.repo.local=" + repository,
+                        "-Dmaven.test.skip=true",
+                        phase,
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
+                        "-DincludeScope=runtime",
+                        "-DoutputDirectory=" + directory.resolve("libraries"))
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start()
+                .waitFor();
+        String output = Files.readString(log);
+        if (System.getenv("CI") == null) {
+            assumeTrue(
+                    exitCode == 0 || !output.contains("Could not transfer"),
+                    "Maven can't download what an application needs");
+        }
+        assertThat(exitCode).as(output).isZero();
+    }
+
+    Path classes() {
+        return directory.resolve("target/classes");
+    }
+
+    /** The libraries that Maven has chosen. */
+    List<Path> libraries() throws IOException {
+        try (Stream<Path> jars = Files.list(directory.resolve("libraries"))) {
+            return jars.sorted().toList();
+        }
+    }
+}

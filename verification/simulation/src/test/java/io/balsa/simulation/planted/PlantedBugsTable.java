@@ -1,0 +1,96 @@
+package io.balsa.simulation.planted;
+
+import io.balsa.simulation.Fault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The table in {@code docs/planted-bugs.md}. For each bug, it names the invariant that the bug breaks, and the first
+ * seed that shows it.
+ */
+final class PlantedBugsTable {
+    /**
+     * One row.
+     *
+     * @param cases the cases as they are printed
+     * @param rule the rule as it is printed
+     * @param invariant the broken invariant
+     * @param seed the first seed, from 1 on, that breaks it
+     */
+    record Row(String cases, String rule, String invariant, long seed) {}
+
+    private static final Path FILE =
+            Path.of("..", "..", "docs", "planted-bugs.md").normalize();
+
+    private static final String INTRODUCTION =
+            """
+            # Planted bugs
+
+            Each row is a bug that a test plants in Balsa's own sources: it compiles the changed source, puts the classes in the
+            place of those that run, and simulates seed 1, seed 2 and so on, until an invariant breaks. The numbers of the cases are
+            those that Balsa must survive. Where faults are named, only these strike, since what brings the bug about is rare in a mix
+            of all. `halt` is an invariant of the code itself, or whatever else makes a server stop for another reason than its disk;
+            docs/simulation.md explains the others, and the faults.
+
+            `mvn verify -Pslow -pl verification/simulation -am` runs the seeds below, and searches on where a change of the code or of the
+            simulator has moved one. `mvn verify -Pplanted -pl verification/simulation -am` begins every search anew and writes this table.
+
+            | bug | cases | rule that it breaks | faults | invariant that finds it | seeds needed |
+            |---|---|---|---|---|---:|
+            """;
+
+    private static final int COLUMNS = 6;
+
+    private PlantedBugsTable() {}
+
+    /** The rows by the names of their bugs. */
+    static Map<String, Row> read() throws IOException {
+        Map<String, Row> rows = new TreeMap<>();
+        for (String line : Files.readAllLines(FILE)) {
+            List<String> cells = Arrays.stream(line.split("\\|"))
+                    .map(String::strip)
+                    .filter(cell -> !cell.isEmpty())
+                    .toList();
+            if (cells.size() == COLUMNS && cells.get(COLUMNS - 1).matches("\\d+")) {
+                rows.put(cells.get(0), new Row(cells.get(1), cells.get(2), cells.get(4), Long.parseLong(cells.get(5))));
+            }
+        }
+        return rows;
+    }
+
+    static void write(List<PlantedBug> bugs, Map<String, Optional<BugSearch.Finding>> findings) throws IOException {
+        StringBuilder table = new StringBuilder(INTRODUCTION);
+        for (PlantedBug bug : bugs) {
+            findings.get(bug.name()).ifPresent(finding -> table.append("| ")
+                    .append(String.join(
+                            " | ",
+                            bug.name(),
+                            casesOf(bug),
+                            bug.rule(),
+                            faultsOf(bug),
+                            finding.violation().invariant(),
+                            String.valueOf(finding.seed())))
+                    .append(" |\n"));
+        }
+        Files.writeString(FILE, table);
+    }
+
+    private static String faultsOf(PlantedBug bug) {
+        return bug.faults().isEmpty()
+                ? "all"
+                : bug.faults().stream().sorted().map(Fault::spelling).collect(Collectors.joining(", "));
+    }
+
+    static String casesOf(PlantedBug bug) {
+        return bug.cases().isEmpty()
+                ? "–"
+                : bug.cases().stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+}

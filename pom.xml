@@ -135,12 +135,11 @@
     <balsa.test.checks>-XepDisableAllWarnings</balsa.test.checks>
     <!-- The classes of the module test-rules. -->
     <balsa.test.rules>${maven.multiModuleProjectDirectory}/verification/test-rules/target/classes</balsa.test.rules>
-    <!-- Tests that take longer, with those of Failsafe, run with the profile slow. Surefire reads patterns from this file. -->
-    <balsa.test.slow>${maven.multiModuleProjectDirectory}/verification/test-rules/slow-tests.txt</balsa.test.slow>
-    <skipITs>true</skipITs>
-    <!-- Which tests run, by tag; all without a tag of their own if empty. See the profiles. -->
+    <!-- Which tests run, by tag. Those tagged slow and the integration tests (*IT) run with the profile slow. -->
     <balsa.test.groups/>
-    <balsa.test.excluded.groups>nemesis</balsa.test.excluded.groups>
+    <balsa.test.excluded.groups>slow</balsa.test.excluded.groups>
+    <balsa.it.excluded.groups>nemesis</balsa.it.excluded.groups>
+    <skipITs>true</skipITs>
   </properties>
 
   <dependencyManagement>
@@ -606,10 +605,6 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <excludesFile>${balsa.test.slow}</excludesFile>
-            <excludes>
-              <exclude>**/*$*</exclude>
-            </excludes>
             <forkCount>${balsa.test.forks}</forkCount>
             <groups>${balsa.test.groups}</groups>
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
@@ -629,8 +624,7 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${balsa.test.forks}</forkCount>
-            <groups>${balsa.test.groups}</groups>
-            <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
+            <excludedGroups>${balsa.it.excluded.groups}</excludedGroups>
             <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true</argLine>
             <printSummary>${balsa.test.summary}</printSummary>
             <additionalClasspathElements>
@@ -805,27 +799,28 @@
       <properties>
         <skipITs>false</skipITs>
         <balsa.test.checks/>
+        <balsa.test.groups>slow</balsa.test.groups>
+        <balsa.test.excluded.groups/>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <includesFile>${balsa.test.slow}</includesFile>
-                <excludesFile combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
+    </profile>
+    <profile>
+      <!-- Tests that are named with -Dtest run whatever their tags are. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <balsa.test.groups/>
+        <balsa.test.excluded.groups/>
+      </properties>
     </profile>
     <profile>
       <!-- With the profile slow: also real processes, killed and cut off for minutes. -->
       <id>nemesis</id>
       <properties>
-        <balsa.test.excluded.groups/>
+        <balsa.it.excluded.groups/>
       </properties>
     </profile>
     <profile>

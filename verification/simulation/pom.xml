@@ -109,8 +109,7 @@
       <properties>
         <planted.anew>true</planted.anew>
         <balsa.test.groups>planted</balsa.test.groups>
-        <!-- Leaves out no slow test. -->
-        <balsa.test.slow>/dev/null</balsa.test.slow>
+        <balsa.test.excluded.groups/>
       </properties>
     </profile>
   </profiles>

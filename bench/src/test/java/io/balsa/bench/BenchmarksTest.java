@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * Each benchmark runs as shortly as can be, gives figures, and leaves nothing behind. What the figures are is not a test's
  * business. Of the services that are compared only Balsa's own is measured: the others need not be installed.
  */
+@Tag("slow")
 public class BenchmarksTest {
     /** What may not happen at all, and the share of a client that is served last. */
     private static final Set<String> MAY_BE_ZERO = Set.of("fullCollections", "leastShare");

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The files by which Balsa is installed name only commands, options, keys and exit codes that exist. */
+@Tag("slow")
 class DeliveryTest {
     private static final String UNIT = "deploy/systemd/balsa.service";
     private static final String KUBERNETES = "deploy/kubernetes/balsa.yaml";

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with an encrypted data directory, and the commands that read such a directory. */
+@Tag("slow")
 class EncryptionTest {
     private static final String VALUE = "a-value-that-no-file-has";
     private static final String OLD_KEY = "0f".repeat(32);

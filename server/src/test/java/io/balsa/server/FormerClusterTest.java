@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Node n1 recovers alone as another cluster, and then the two others of the former cluster come back and elect a leader. */
 @Tag("case-98")
+@Tag("slow")
 class FormerClusterTest {
     @TempDir
     Path temporary;

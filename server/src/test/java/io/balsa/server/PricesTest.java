@@ -28,12 +28,14 @@ import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the replicated map of docs/embedding.md on three JVMs of this machine. */
 @Timeout(180)
+@Tag("slow")
 class PricesTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 

@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import picocli.CommandLine;
  * {@code DemandsTest} has the right that each request needs.
  */
 @Timeout(300)
+@Tag("slow")
 class RightsOfCommandsTest {
     /** Commands that send no request to a cluster with users. */
     private static final Set<String> LOCAL = Set.of(

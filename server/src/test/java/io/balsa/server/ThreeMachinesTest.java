@@ -15,10 +15,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs README's example in three JVMs that start one after the other. */
+@Tag("slow")
 class ThreeMachinesTest {
     private static final int PORT = 7101;
 

@@ -9,10 +9,12 @@ import io.balsa.statemachine.session.Session;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The servers of a benchmark, and what is done at them. */
+@Tag("slow")
 class ClusterTest {
     @TempDir
     private Path directory;

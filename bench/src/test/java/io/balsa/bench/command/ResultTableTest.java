@@ -6,8 +6,10 @@ import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.bench.replication.Setting.Network;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ResultTableTest {
     private static final Cell CELL = new Cell(Durability.FSYNC, Network.TCP, 3, 256, 128);
 

@@ -3,8 +3,10 @@ package io.balsa.bench.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class InstalledProgramTest {
     @Test
     void findsWhatIsInstalled() {

@@ -7,10 +7,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulations find these bugs, which are planted in the sources of this module. */
+@Tag("slow")
 class PlantedMapBugsTest {
     private static final long MOST_SEEDS = 150;
 

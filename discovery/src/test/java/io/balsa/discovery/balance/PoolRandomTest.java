@@ -11,10 +11,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random lists, failures and times: whatever happens, a right instance is chosen if there is one. */
+@Tag("slow")
 class PoolRandomTest {
     private static final int RUNS = 15;
     private static final int STEPS = 10;

@@ -36,6 +36,7 @@ import org.kiwiproject.consul.model.catalog.ImmutableServiceWeights;
 import org.kiwiproject.consul.model.health.ServiceHealth;
 
 /** The special behaviour of service discovery in Consul, with real agents. */
+@Tag("slow")
 class ConsulDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -7,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any metadata comes back from Consul, and stays within what Consul takes. */
+@Tag("slow")
 class ConsulMetaTest {
     private static final int ROUNDS = 2_000;
     private static final String[] PARTS = {

@@ -11,10 +11,12 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kiwiproject.consul.Consul;
 
 /** The registry over an agent that does not answer. */
+@Tag("slow")
 class ConsulRegistryTest {
     /** The client belongs to the application, and goes on. */
     @Test

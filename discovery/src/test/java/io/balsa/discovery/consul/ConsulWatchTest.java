@@ -14,10 +14,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kiwiproject.consul.Consul;
 
 /** Consul's rules for the indices of blocking queries, on an agent that answers as a test wants it to. */
+@Tag("slow")
 class ConsulWatchTest {
     private static final int FAILURE = -1;
     private static final int NONE = -2;

@@ -11,11 +11,13 @@ import io.balsa.statemachine.session.ServiceStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kiwiproject.consul.Consul;
 
 /** Agents whose {@code discard_check_output} keeps the reason of a critical check from the servers. */
+@Tag("slow")
 class ConsulWithoutOutputTest {
     private static final String SERVICE = "orders";
 

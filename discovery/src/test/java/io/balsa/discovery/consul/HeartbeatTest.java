@@ -6,9 +6,11 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kiwiproject.consul.model.agent.Registration.RegCheck;
 
+@Tag("slow")
 class HeartbeatTest {
     private static final ServiceInstance INSTANCE = ServiceInstance.of("orders", "a/1", "10.0.0.1", 80);
     private static final Instant TIME = Instant.parse("2026-01-02T03:04:05.5Z");

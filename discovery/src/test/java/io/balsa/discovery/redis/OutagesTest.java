@@ -3,8 +3,10 @@ package io.balsa.discovery.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class OutagesTest {
     private static final long TTL = 9_000;
 

@@ -24,10 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A registry at several Redis servers. */
+@Tag("slow")
 class RedisReplicationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final RedisDiscoveryOptions OPTIONS =

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.discovery.ServiceSelection;
 import io.lettuce.core.cluster.SlotHash;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RegistryKeysTest {
     private static String end(String beginning) {
         return RegistryKeys.range(beginning).getUpper().getValue();

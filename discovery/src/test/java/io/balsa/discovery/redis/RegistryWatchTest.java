@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists and messages reach a watch in any order. It reports one sequence of updates. */
+@Tag("slow")
 class RegistryWatchTest {
     private static final String SERVICE = "orders";
 

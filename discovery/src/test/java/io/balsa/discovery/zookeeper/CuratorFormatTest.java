@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.curator.x.discovery.details.JsonInstanceSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.zookeeper.discovery.ZookeeperInstance;
 
+@Tag("slow")
 class CuratorFormatTest {
     private static final ServiceInstance PLAIN = ServiceInstance.of("orders", "o1", "10.0.0.7", 8080);
     private static final ServiceInstance FULL = PLAIN.withVersion("1.2")

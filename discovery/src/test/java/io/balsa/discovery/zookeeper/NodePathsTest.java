@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.zookeeper.common.PathUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class NodePathsTest {
     private static final List<String> PIECES = List.of(
             "a", "/", ".", "%", "2", "F", "ü", "\u0001", "\u0085", "\ufff5", "\ue000", "\ud83d\ude00", " ", ":");

@@ -61,6 +61,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The special behaviour of service discovery in ZooKeeper: Curator's format, and the lifetime of nodes. */
+@Tag("slow")
 class ZooKeeperDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ZooKeeperDiscoveryOptions OPTIONS =

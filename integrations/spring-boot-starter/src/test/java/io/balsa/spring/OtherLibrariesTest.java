@@ -26,6 +26,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.WebApplicationType;
@@ -42,6 +43,7 @@ import org.springframework.test.util.ReflectionTestUtils;
  * whose types for health differ, so it asks for health by the names of methods.
  */
 @Timeout(60)
+@Tag("slow")
 class OtherLibrariesTest {
     private static final String ADDRESS = TestPorts.address();
 

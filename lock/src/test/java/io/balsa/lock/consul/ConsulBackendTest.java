@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kiwiproject.consul.Consul;
 
 /** Locks when Consul answers late, wrongly or not at all. A stub simulates that. */
+@Tag("slow")
 class ConsulBackendTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofMinutes(1);

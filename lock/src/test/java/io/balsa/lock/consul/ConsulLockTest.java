@@ -39,6 +39,7 @@ import org.kiwiproject.consul.model.kv.Value;
  * The special behaviour of Consul locks, with a real Consul. {@link ConsulLockContractTest} tests the common behaviour of all
  * locks.
  */
+@Tag("slow")
 class ConsulLockTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofMinutes(1);

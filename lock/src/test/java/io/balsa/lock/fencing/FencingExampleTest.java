@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The examples for fences in {@code docs/fencing.md}, with locks of real nodes. A holder is paused until its lock has ended,
  * continues, and writes without knowing of the next holder.
  */
+@Tag("slow")
 class FencingExampleTest {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration LONG = Duration.ofMinutes(1);

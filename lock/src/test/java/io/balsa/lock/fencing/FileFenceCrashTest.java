@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** After a crash or power cut at any moment, the file is complete and older tokens are still refused. */
+@Tag("slow")
 class FileFenceCrashTest {
     private static final int NEVER = Integer.MAX_VALUE;
 

@@ -6,9 +6,11 @@ import io.balsa.backends.redis.RedisFailure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When votes make a majority, and when a majority is no longer possible. */
+@Tag("slow")
 class VotesTest {
     private final List<CompletableFuture<Boolean>> votes =
             Stream.generate(CompletableFuture<Boolean>::new).limit(4).toList();

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An application that is redeployed in a running JVM, as in an application server. Its own class loader loads its classes,
  * including Balsa and Netty, and must be garbage-collected after everything is closed.
  */
+@Tag("slow")
 class UnloadingTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long a session with a timeout of 8 s counts as alive. */
+@Tag("slow")
 class LockSessionTest {
     private static final long TIMEOUT = FakeRequests.TIMEOUT_MILLIS;
 

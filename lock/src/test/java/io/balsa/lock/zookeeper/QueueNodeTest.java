@@ -9,10 +9,12 @@ import io.balsa.statemachine.ManualTime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.KeeperException.SessionExpiredException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 // Futures are looked at where they matter.
 @SuppressWarnings("FutureReturnValueIgnored")
+@Tag("slow")
 class QueueNodeTest {
     private static final String CONTAINER = "/balsa/locks/orders";
     private static final long BACKOFF_MILLIS = 5_000;

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The special behaviour of ZooKeeper locks, with three servers. Their contract test has the common behaviour of all locks. */
 // Background waits end with their client.
 @SuppressWarnings("FutureReturnValueIgnored")
+@Tag("slow")
 class ZooKeeperLockTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration LONG = Duration.ofMinutes(2);

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>With {@code -Pslow,nemesis} a state of 1 GB with a heap of 256 MB; with {@code -Dbalsa.snapshot.bytes}, one of any size.
  */
+@Tag("slow")
 class LargeSnapshotInstallTest {
     private static final long BYTES = Long.getLong("balsa.snapshot.bytes", 256L << 20);
 

@@ -44,11 +44,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three hosts and some groups over TCP, with one connection each way between any two hosts. */
 @Timeout(120)
+@Tag("slow")
 class NettyHostsTest {
     private static final String CLUSTER = "many";
     private static final List<NodeId> IDS = List.of(NodeId.of("h1"), NodeId.of("h2"), NodeId.of("h3"));

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three hosts and several groups, whose logs are in one place on each host, on a real disk. */
+@Tag("slow")
 class SharedLogHostsTest {
     private static final List<NodeId> IDS = List.of(NodeId.of("h1"), NodeId.of("h2"), NodeId.of("h3"));
     private static final List<String> GROUPS = List.of("orders", "stock", "mail", "users", "bills");

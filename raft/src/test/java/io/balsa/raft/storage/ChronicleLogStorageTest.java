@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("chronicle")
+@Tag("slow")
 class ChronicleLogStorageTest extends SegmentedLogStorageContract {
     ChronicleLogStorageTest() {
         super(LogStorageKind.CHRONICLE);

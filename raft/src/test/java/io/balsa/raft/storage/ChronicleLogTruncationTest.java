@@ -1,7 +1,9 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.adapter.LogStorageKind;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class ChronicleLogTruncationTest extends SegmentedLogTruncationContract {
     ChronicleLogTruncationTest() {
         super(LogStorageKind.CHRONICLE);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that a process renamed before it was killed, without syncing their directory. */
+@Tag("slow")
 class DurableNamesTest {
     @TempDir
     Path temporary;

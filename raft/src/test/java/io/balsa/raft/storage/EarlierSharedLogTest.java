@@ -9,10 +9,12 @@ import io.balsa.raft.port.LogStorage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shared logs of earlier versions, which wrote the entries of groups without checksums of their own. */
+@Tag("slow")
 class EarlierSharedLogTest {
     private static final LogOptions SMALL = new LogOptions(64 << 10, 4096).ofGroups();
     private static final String STORE_ID = "00112233445566778899aabbccddeeff";

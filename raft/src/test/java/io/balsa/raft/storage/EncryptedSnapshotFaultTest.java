@@ -1,5 +1,8 @@
 package io.balsa.raft.storage;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
 class EncryptedSnapshotFaultTest extends FileSnapshotFaultTest {
     @Override
     DataEncryption encryption() {

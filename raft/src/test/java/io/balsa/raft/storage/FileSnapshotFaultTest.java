@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Snapshots on a disk that fails, is full, flips bits or loses power. Each snapshot is there completely, is reported as
  * damaged, or does not exist.
  */
+@Tag("slow")
 class FileSnapshotFaultTest {
     private static final int STATE_BYTES = 300_000;
     private static final int SECTOR_BYTES = 512;

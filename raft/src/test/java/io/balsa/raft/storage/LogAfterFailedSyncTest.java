@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A log that is opened after a sync failed. All its entries then count as durable, so they must survive the next power cut,
  * although the kernel counts pages as written that never reached the disk.
  */
+@Tag("slow")
 class LogAfterFailedSyncTest {
     private static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
 

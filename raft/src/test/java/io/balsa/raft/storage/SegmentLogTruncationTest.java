@@ -19,6 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SegmentLogTruncationTest extends SegmentedLogTruncationContract {
     SegmentLogTruncationTest() {
         super(LogStorageKind.SEGMENT);

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
     "CHRONICLE, false, true",
     "SEGMENT, true, true"
 })
+@Tag("slow")
 class SegmentedLogCrashTest {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
     private static final double[] WRITTEN = {0, 1, 0.5, 0.9};

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Damage to the files of a log: a log with damaged acknowledged records is refused, and wrong bytes are never returned. */
 @ParameterizedClass
 @EnumSource(names = {"SEGMENT", "SEGMENT_CACHED", "CHRONICLE"})
+@Tag("slow")
 class SegmentedLogDamageTest {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
     private static final int FLIPS = 300;

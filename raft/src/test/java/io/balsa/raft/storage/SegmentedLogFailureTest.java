@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The log on a disk that fails or is full, and the threads and output of its process. */
 @ParameterizedClass
 @EnumSource(names = {"SEGMENT", "SEGMENT_CACHED", "CHRONICLE"})
+@Tag("slow")
 class SegmentedLogFailureTest {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
 

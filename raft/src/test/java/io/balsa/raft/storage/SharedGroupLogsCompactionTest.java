@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk space of a shared log stays limited, whatever its groups do. */
+@Tag("slow")
 class SharedGroupLogsCompactionTest {
     private static final LogOptions SMALL = new LogOptions(64 << 10, 4096).ofGroups();
     private static final String STORE_ID = "00112233445566778899aabbccddeeff";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The logs of many groups after power cuts: all of them are in the state of the same moment, not earlier than the last sync. */
+@Tag("slow")
 class SharedGroupLogsCrashTest {
     private static final LogOptions SMALL = new LogOptions(16 << 10, 4096).ofGroups();
     private static final double[] WRITTEN = {0, 1, 0.5, 0.9};

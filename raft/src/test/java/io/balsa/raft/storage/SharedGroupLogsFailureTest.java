@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One sync for many logs, and the effects of a disk that fails or returns wrong bytes. */
+@Tag("slow")
 class SharedGroupLogsFailureTest {
     private static final LogOptions SMALL = new LogOptions(16 << 10, 4096).ofGroups();
     private static final String STORE_ID = "00112233445566778899aabbccddeeff";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of which the last process left parts only in the kernel's cache. */
+@Tag("slow")
 class SnapshotsAfterFailedSyncTest {
     private static final int STATE_BYTES = 300_000;
 

@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A process of its own asks at a terminal that {@code script} makes, and prints the length of the password. */
 @Timeout(120)
+@Tag("slow")
 class PasswordPromptTest {
     /** The process. */
     public static final class Asking {

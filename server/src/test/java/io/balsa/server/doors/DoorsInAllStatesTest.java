@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code DoorsDuringUpgradeIT} has the last column, since it needs processes of a released version.
  */
 @Timeout(180)
+@Tag("slow")
 class DoorsInAllStatesTest {
     @TempDir
     private static Path directory;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alert rules and the dashboard use metrics that exist. */
+@Tag("slow")
 class MonitoringFilesTest {
     private static final Pattern METRIC = Pattern.compile("\\b(balsa|jvm|disk|process|system)_[a-z0-9_]+");
     private static final Pattern DOCUMENTED = Pattern.compile("`(balsa_[a-z0-9_]+)");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data directories that are lost, empty, or old copies. The cluster recognizes them and loses no data. */
+@Tag("slow")
 class DataDirectoriesTest {
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final SessionOptions PATIENT = SessionOptions.builder()

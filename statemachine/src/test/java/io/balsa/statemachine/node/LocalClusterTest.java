@@ -8,9 +8,11 @@ import io.balsa.statemachine.session.SessionOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The operations that tests of applications use on a cluster in the JVM. */
+@Tag("slow")
 class LocalClusterTest {
     private static final Duration LONG_WAIT = Duration.ofSeconds(30);
     /** A request may have to wait for an election. */

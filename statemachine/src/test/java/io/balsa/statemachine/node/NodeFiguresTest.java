@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The numbers of a node for metrics. */
+@Tag("slow")
 class NodeFiguresTest {
     @Test
     void aNodeCountsItsLeadersAndTheMembersThatItReaches(@TempDir Path directory) {

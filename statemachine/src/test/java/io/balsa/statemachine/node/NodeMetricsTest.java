@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics of a node in the registry of an application. */
+@Tag("slow")
 class NodeMetricsTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 

@@ -21,9 +21,11 @@ import io.balsa.statemachine.session.StateClient;
 import java.time.Duration;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster of real nodes whose state has reached its limit. */
+@Tag("slow")
 class StateSizeLimitTest {
     private static final long MIB = 1 << 20;
     private static final int VALUE_BYTES = 200_000;

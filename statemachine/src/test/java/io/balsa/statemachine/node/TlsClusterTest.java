@@ -15,12 +15,14 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes whose connections all use TLS. */
 @Timeout(180)
+@Tag("slow")
 class TlsClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -30,12 +30,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users of a cluster of three nodes. They come to a follower, whose requests go on to the leader. */
 @Timeout(120)
+@Tag("slow")
 class UsersOfClusterTest {
     private static final SessionOptions OPTIONS = SessionOptions.defaults();
 

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with the leaders that it has, and starts again.
  */
 @Timeout(180)
+@Tag("slow")
 class RaftGroupsBankTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<String> GROUPS = List.of("eu", "us", "asia");

@@ -7,7 +7,9 @@ import io.balsa.discovery.zookeeper.ZooKeeperDiscovery;
 import io.balsa.discovery.zookeeper.ZooKeeperDiscoveryOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class ZooKeeperDiscoveryContractTest extends ServiceDiscoveryContract {
     private static final ZooKeeperDiscoveryOptions OPTIONS =
             ZooKeeperDiscoveryOptions.defaults().withSessionTimeout(Duration.ofSeconds(6));

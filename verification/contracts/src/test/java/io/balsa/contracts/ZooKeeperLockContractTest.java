@@ -7,7 +7,9 @@ import io.balsa.lock.zookeeper.ZooKeeperLock;
 import io.balsa.lock.zookeeper.ZooKeeperLockOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class ZooKeeperLockContractTest extends DistributedLockContract {
     /** The servers have no TTL: a client that is cut off holds its locks until its session ends. */
     private static final ZooKeeperLockOptions OPTIONS =

@@ -5,7 +5,9 @@ import io.balsa.contracts.TestedService;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class MemoryLocksTest extends DistributedLockContract {
     @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * minutes, and a JVM of its own, for each.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class DecoderFuzzTest {
     private static final Path INPUTS = Path.of(System.getProperty("basedir", ""), "src", "test", "resources", "inputs");
 

@@ -7,6 +7,7 @@ import io.balsa.lock.NativeLock;
 import io.balsa.statemachine.session.Session;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -19,6 +20,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 @SpringJUnitConfig
 @TestPropertySource(properties = {"balsa.mode=embedded", "balsa.nodes.a=10.0.0.1:7101", "balsa.nodes.b=10.0.0.2:7101"})
 @BalsaCluster(nodes = 3)
+@Tag("slow")
 class SpringApplicationTest {
     @Configuration
     static class Application {

@@ -6,11 +6,13 @@ import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Maps on up to five nodes, under random writes, cuts, lost messages, restarts and clocks. */
+@Tag("slow")
 class MapReplicaRandomTest {
     private static final int SEEDS = Integer.getInteger("cap.seeds", 60);
 

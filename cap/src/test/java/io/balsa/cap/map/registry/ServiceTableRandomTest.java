@@ -2,8 +2,10 @@ package io.balsa.cap.map.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ServiceTableRandomTest {
     private static final int SEEDS = Integer.getInteger("cap.seeds", 200);
 

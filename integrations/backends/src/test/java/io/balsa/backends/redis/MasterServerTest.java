@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which server is the master after a failover there and back. */
+@Tag("slow")
 class MasterServerTest {
     @Test
     void onlyOneThatRemembersItTriesTheOtherServerAfterItsReturn(@TempDir Path directory) {

@@ -25,6 +25,7 @@ import java.util.concurrent.locks.Lock;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @Timeout(60)
 // The tests lose locks, and leave them held by other threads.
 @SuppressWarnings("LockNotBeforeTry")
+@Tag("slow")
 class BalsaLockRegistryTest extends OneNodeTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 

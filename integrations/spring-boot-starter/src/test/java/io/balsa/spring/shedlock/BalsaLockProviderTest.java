@@ -30,6 +30,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +38,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** Checks the provider as ShedLock uses it, between two instances of an application. */
 @Timeout(60)
+@Tag("slow")
 class BalsaLockProviderTest extends OneNodeTest {
     private String task;
     private final List<Session> sessions = new ArrayList<>();

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a cluster with users, in a browser. */
+@Tag("slow")
 class ConsoleOfUsersTest {
     @Test
     void showsAUserWhatItMayRead(@TempDir Path directory) {

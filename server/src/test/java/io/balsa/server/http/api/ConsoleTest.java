@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a node, in a browser. Each test uses its own names. */
+@Tag("slow")
 class ConsoleTest {
     private static final String NASTY = "<img src=x onerror=alert(1)>\"'&amp;</script>";
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -23,12 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code curl} lines of the manual, in their order, and compares the fields of the answers. */
 @Timeout(120)
+@Tag("slow")
 class HttpApiDocumentTest {
     private static final String PROMPT = "$ ";
 

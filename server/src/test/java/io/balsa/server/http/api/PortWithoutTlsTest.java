@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An HTTP port in plain text, while the other ports of its node have TLS. The node is starting. */
+@Tag("slow")
 class PortWithoutTlsTest {
     @TempDir
     private Path directory;

@@ -9,7 +9,9 @@ import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class ConsulDiscoveryContractTest extends ServiceDiscoveryContract {
     /** Many instances register at once. On a busy machine that takes an agent longer than a request usually may. */
     private static final ConsulDiscoveryOptions OPTIONS =

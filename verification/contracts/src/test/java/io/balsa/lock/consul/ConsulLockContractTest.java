@@ -9,7 +9,9 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class ConsulLockContractTest extends DistributedLockContract {
     private static final ConsulLockOptions OPTIONS =
             ConsulLockOptions.defaults().withLockDelay(Duration.ofSeconds(1));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The checker and brute force agree on random short histories. On long ones, the checker accepts histories that are
  * linearizable by construction.
  */
+@Tag("slow")
 class CheckerRandomTest {
     private static final int SHORT_RUNS = 3_000;
     private static final int LONG_RUNS = 30;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Shows that the simulator finds bugs: each bug that is planted in the simulated code must break an invariant. */
 @Tag("planted")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class PlantedBugsTest {
     private static final int MOST_SEEDS = 500;
     private static final int FEWEST_BUGS = 30;

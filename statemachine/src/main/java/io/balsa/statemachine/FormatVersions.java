@@ -13,13 +13,13 @@ import java.util.Optional;
 /** The formats of commands, queries and snapshots that this version of Balsa knows. */
 public final class FormatVersions {
     /** The newest format of commands, the highest value of {@code Command.version}. */
-    public static final int COMMAND = 7;
+    public static final int COMMAND = 8;
 
     /** The format of queries, the value of {@code Query.version}. */
     public static final int QUERY = 1;
 
     /** The newest format of snapshots. */
-    public static final int SNAPSHOT = 5;
+    public static final int SNAPSHOT = 6;
 
     /** The first format of commands and snapshots. Its only locks are exclusive ones; it has no counters and no barriers. */
     static final int FIRST = 1;
@@ -44,6 +44,12 @@ public final class FormatVersions {
 
     /** The format of commands that open their session, or end it with the release of its lock. */
     public static final int WITH_LEASES = 7;
+
+    /** Changes what commands and deadlines do, once the cluster has used it. ARCHITECTURE.md lists the changes. */
+    public static final int EIGHTH = 8;
+
+    /** The format of snapshots of a cluster that has used {@link #EIGHTH}. A server that restored one without knowing it would diverge. */
+    static final int SNAPSHOT_OF_EIGHTH = 6;
 
     /** The format of snapshots of a cluster that has used {@link #WITH_TRANSACTIONS}. */
     static final int SNAPSHOT_WITH_VERSIONS = 5;

@@ -59,6 +59,9 @@ final class StateSnapshot implements StateMachine.Snapshot {
     }
 
     private static int minFormatOf(CoordinationState state) {
+        if (state.usedFormat() >= FormatVersions.EIGHTH) {
+            return FormatVersions.SNAPSHOT_OF_EIGHTH;
+        }
         PartExecutor transactions = state.groupTransactions();
         if (state.usedFormat() >= FormatVersions.WITH_TRANSACTIONS
                 || !transactions.group().isEmpty()

@@ -14,6 +14,7 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -25,11 +26,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /** The services of {@link CapData} for a client in another process. */
 final class CapClientRegistry extends DescribedRegistry {
     private static final long POLL_MILLIS = 1_000;
-    private static final long MAX_PAUSE_MILLIS = 10_000;
+    private static final Backoff BACKOFF = Backoff.ofMillis(POLL_MILLIS, 10_000);
 
     private final CapClient client;
     private final Duration ttl;
@@ -164,8 +166,7 @@ final class CapClientRegistry extends DescribedRegistry {
         }
 
         private long pauseMillis() {
-            long longest = Math.min(MAX_PAUSE_MILLIS, POLL_MILLIS << Math.min(failures, 4));
-            return failures == 0 ? POLL_MILLIS : ThreadLocalRandom.current().nextLong(longest / 2, longest + 1);
+            return failures == 0 ? POLL_MILLIS : TimeUnit.NANOSECONDS.toMillis(BACKOFF.jitteredNanos(failures));
         }
 
         @Override

@@ -3,12 +3,12 @@ package io.balsa.discovery;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoRegistration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoRegistration.class);
     private static final long BETWEEN_WRITES_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Backoff BACKOFF = new Backoff(BETWEEN_WRITES_NANOS, TimeUnit.SECONDS.toNanos(30));
 
     private final ServiceDiscovery discovery;
     private final ThreadTimer timer = new ThreadTimer("balsa-auto-registration");
@@ -143,7 +143,7 @@ public final class AutoRegistration implements AutoCloseable {
 
     /** Returns the pause before the next attempt. */
     private synchronized long failed(ServiceInstance instance, String reason) {
-        long pauseNanos = pauseNanos();
+        long pauseNanos = BACKOFF.jitteredNanos(failures);
         failures++;
         if (!reason.equals(lastReason) && !isClosed) {
             lastReason = reason;
@@ -154,12 +154,6 @@ public final class AutoRegistration implements AutoCloseable {
                     reason);
         }
         return pauseNanos;
-    }
-
-    /** The pause grows with each failure. It is random, so that many applications do not register at once after an outage. */
-    private long pauseNanos() {
-        long longest = Math.min(LONGEST_PAUSE_NANOS, BETWEEN_WRITES_NANOS << Math.min(failures, 5));
-        return ThreadLocalRandom.current().nextLong(longest / 2, longest);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
 import java.util.HashMap;
@@ -187,7 +188,7 @@ final class Registrations {
                             backend.name(),
                             Futures.unwrap(failure).getMessage());
                 }
-                intervalNanos = Math.min(intervalNanos, FIRST_PAUSE_NANOS << Math.min(kept.failures, 10));
+                intervalNanos = new Backoff(FIRST_PAUSE_NANOS, intervalNanos).delayNanos(kept.failures);
                 kept.failures++;
             }
         }

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.NettyVersions;
 import io.balsa.raft.port.ReadConsistency;
@@ -78,6 +79,7 @@ class DiscoveryArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(or(
                         resideInAnyPackage(allowed),
+                        equivalentTo(Backoff.class),
                         equivalentTo(Clock.class),
                         equivalentTo(NettyVersions.class),
                         equivalentTo(SystemClock.class),

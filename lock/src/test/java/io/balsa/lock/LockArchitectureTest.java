@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.NettyVersions;
 import io.balsa.raft.port.SystemClock;
@@ -83,6 +84,7 @@ class LockArchitectureTest {
                 .resideInAPackage(locks)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(allowed)
+                        .or(equivalentTo(Backoff.class))
                         .or(equivalentTo(Clock.class))
                         .or(equivalentTo(NettyVersions.class))
                         .or(equivalentTo(SystemClock.class)));

@@ -1,5 +1,6 @@
 package io.balsa.discovery.balance;
 
+import io.balsa.raft.port.Backoff;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ final class Ejections {
         Ejection ejection = known.computeIfAbsent(member, Ejection::new);
         boolean isRepeated = ejection.lastedNanos > 0 && now - ejection.end < ejection.lastedNanos;
         ejection.lastedNanos = isRepeated
-                ? Math.min(2 * ejection.lastedNanos, config.maxTime().toNanos())
+                ? new Backoff(ejection.lastedNanos, config.maxTime().toNanos()).delayNanos(1)
                 : config.time().toNanos();
         ejection.end = now + ejection.lastedNanos;
         ejection.isOut = true;

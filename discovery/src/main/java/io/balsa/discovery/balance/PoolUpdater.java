@@ -6,6 +6,7 @@ import io.balsa.discovery.ServiceUpdate;
 import io.balsa.discovery.UpdateListener;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.ServiceWatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +20,7 @@ import org.slf4j.LoggerFactory;
 final class PoolUpdater implements UpdateListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PoolUpdater.class);
 
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 30_000);
 
     private final ServiceDiscovery discovery;
     private final String service;
@@ -28,7 +28,7 @@ final class PoolUpdater implements UpdateListener, AutoCloseable {
     private final Timer timer;
     // Guarded by this. The watch is null after its end.
     private ServiceWatch watch;
-    private long pauseNanos;
+    private int restarts;
     private boolean isClosed;
 
     private PoolUpdater(ServiceDiscovery discovery, String service, Pool pool, Timer timer) {
@@ -54,7 +54,7 @@ final class PoolUpdater implements UpdateListener, AutoCloseable {
     @Override
     public void onUpdate(ServiceUpdate update) {
         synchronized (this) {
-            pauseNanos = 0;
+            restarts = 0;
         }
         pool.update(update);
     }
@@ -67,8 +67,8 @@ final class PoolUpdater implements UpdateListener, AutoCloseable {
             if (isClosed) {
                 return;
             }
-            pause = pauseNanos;
-            pauseNanos = Math.min(Math.max(FIRST_PAUSE_NANOS, 2 * pause), LONGEST_PAUSE_NANOS);
+            pause = restarts == 0 ? 0 : BACKOFF.delayNanos(restarts - 1);
+            restarts++;
         }
         LOG.warn(
                 "service '{}': the registry ended the watch, which begins again in {} s; until then the last known instances get the"

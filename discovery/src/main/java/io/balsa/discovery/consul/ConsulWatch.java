@@ -4,6 +4,7 @@ import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.discovery.consul.ConsulRequests.Listing;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +29,7 @@ final class ConsulWatch implements Registration {
     /** The pause between two reads if this service has no blocking query. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final int MOST_DOUBLINGS = 6;
+    private static final Backoff BACKOFF = Backoff.ofMillis(250, 16_000);
 
     /** How long a query waits for a change. The time is random, so that many clients do not send queries at once. */
     private static final int MIN_WAIT_SECONDS = 20;
@@ -121,7 +121,7 @@ final class ConsulWatch implements Registration {
 
     private void failed(Throwable failure) {
         listener.failed(ConsulRegistry.ofRead("service '" + service + "' was not listed", service, failure));
-        long pauseNanos = FIRST_RETRY_NANOS << Math.min(failures, MOST_DOUBLINGS);
+        long pauseNanos = BACKOFF.delayNanos(failures);
         failures++;
         // Start at 0, because new servers would block a query that names an index of the old servers.
         next = 0;

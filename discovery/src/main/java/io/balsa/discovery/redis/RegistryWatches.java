@@ -9,6 +9,7 @@ import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.HashMap;
@@ -141,8 +142,8 @@ final class RegistryWatches implements RedisChannels.Listener, AutoCloseable {
     }
 
     private long pauseMillis() {
-        long longest = Math.min(intervalMillis, FIRST_PAUSE_MILLIS << Math.min(failures, 10));
-        return ThreadLocalRandom.current().nextLong(longest / 2, longest + 1);
+        return TimeUnit.NANOSECONDS.toMillis(
+                Backoff.ofMillis(FIRST_PAUSE_MILLIS, intervalMillis).jitteredNanos(failures));
     }
 
     @Override

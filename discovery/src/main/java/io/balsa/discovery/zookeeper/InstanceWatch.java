@@ -8,6 +8,7 @@ import io.balsa.discovery.ServiceUpdate.Kind;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -42,9 +43,8 @@ import org.slf4j.LoggerFactory;
 final class InstanceWatch implements Watcher, Registration {
     private static final Logger LOG = LoggerFactory.getLogger(InstanceWatch.class);
     private static final int MOST_UNDER_WAY = 64;
-    private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Backoff BACKOFF = Backoff.ofMillis(50, 3_200);
     private static final long RECONNECT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MOST_DOUBLINGS = 6;
     /** Failures before the first report, because a client needs some 500 ms to connect. */
     private static final int SILENT_FAILURES = 4;
 
@@ -103,7 +103,7 @@ final class InstanceWatch implements Watcher, Registration {
 
     /** Schedules a new list after a random pause that grows with the failures. All changes during the pause cost one list. */
     private void listLater() {
-        listLater(SHORTEST_PAUSE_NANOS << Math.min(failures, MOST_DOUBLINGS));
+        listLater(BACKOFF.delayNanos(failures));
     }
 
     private synchronized void listLater(long pause) {

@@ -2,9 +2,9 @@ package io.balsa.backends;
 
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -14,13 +14,11 @@ import java.util.function.Supplier;
  */
 public final class Repeated {
     private final Timer timer;
-    private final long firstNanos;
-    private final long longestNanos;
+    private final Backoff backoff;
 
     public Repeated(Timer timer, Duration first, Duration longest) {
         this.timer = timer;
-        this.firstNanos = first.toNanos();
-        this.longestNanos = longest.toNanos();
+        this.backoff = Backoff.of(first, longest);
     }
 
     /**
@@ -39,7 +37,7 @@ public final class Repeated {
      */
     public <T> CompletableFuture<T> send(
             CompletableFuture<T> result, Supplier<CompletableFuture<T>> request, Predicate<Throwable> isWorthAnother) {
-        attempt(result, request, isWorthAnother, firstNanos);
+        attempt(result, request, isWorthAnother, 0);
         return result;
     }
 
@@ -49,7 +47,7 @@ public final class Repeated {
             CompletableFuture<T> result,
             Supplier<CompletableFuture<T>> request,
             Predicate<Throwable> isWorthAnother,
-            long pauseNanos) {
+            int retries) {
         if (result.isDone()) {
             return;
         }
@@ -57,10 +55,8 @@ public final class Repeated {
             if (failure == null) {
                 result.complete(answer);
             } else if (isWorthAnother.test(Futures.unwrap(failure))) {
-                long nextNanos = Math.min(2 * pauseNanos, longestNanos);
                 timer.schedule(
-                        ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos + 1),
-                        () -> attempt(result, request, isWorthAnother, nextNanos));
+                        backoff.jitteredNanos(retries), () -> attempt(result, request, isWorthAnother, retries + 1));
             } else {
                 result.completeExceptionally(Futures.unwrap(failure));
             }

@@ -4,6 +4,7 @@ import io.balsa.backends.consul.ConsulThreads;
 import io.balsa.lock.consul.ConsulAcquisition.Outcome;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.Backoff;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,9 +25,7 @@ final class ConsulQueue {
      * The pause after a failed attempt at a free lock. It grows each time, because a lock delay may last for seconds and Consul
      * does not report its end.
      */
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final Backoff BACKOFF = Backoff.ofMillis(20, 500);
 
     /** The shortest time between two blocking queries for one lock, in case they keep returning at once. */
     private static final Duration BETWEEN_QUERIES = Duration.ofMillis(10);
@@ -39,7 +38,7 @@ final class ConsulQueue {
     /** The queue of one lock. Guarded by the map of all queues. */
     private static final class WaitQueue {
         private final Deque<ConsulAcquisition> waiting = new ArrayDeque<>();
-        private Duration pause = FIRST_PAUSE;
+        private int retries;
         private long lastQueryNanos = System.nanoTime() - BETWEEN_QUERIES.toNanos();
     }
 
@@ -131,11 +130,7 @@ final class ConsulQueue {
 
     private Duration longerPause(String key) {
         synchronized (queues) {
-            WaitQueue queue = queues.get(key);
-            Duration pause = queue.pause;
-            Duration twice = pause.multipliedBy(2);
-            queue.pause = twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
-            return pause;
+            return Duration.ofNanos(BACKOFF.delayNanos(queues.get(key).retries++));
         }
     }
 
@@ -143,7 +138,7 @@ final class ConsulQueue {
         long now = System.nanoTime();
         synchronized (queues) {
             WaitQueue queue = queues.get(key);
-            queue.pause = FIRST_PAUSE;
+            queue.retries = 0;
             long sinceLast = now - queue.lastQueryNanos;
             if (sinceLast < BETWEEN_QUERIES.toNanos()) {
                 nextAfter(BETWEEN_QUERIES.minusNanos(sinceLast), key);
@@ -155,7 +150,7 @@ final class ConsulQueue {
             if (failure == null) {
                 next(key);
             } else {
-                nextAfter(LONGEST_PAUSE, key);
+                nextAfter(Duration.ofNanos(BACKOFF.maxNanos()), key);
             }
         });
     }

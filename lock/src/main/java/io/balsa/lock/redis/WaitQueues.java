@@ -1,12 +1,11 @@
 package io.balsa.lock.redis;
 
 import io.balsa.backends.Loop;
+import io.balsa.raft.port.Backoff;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The wait queues of this process, one for each lock. Only the first waiter of a queue sends requests: after a release, at the
@@ -18,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 // The continuations pass answers to the queue. No caller waits for their futures.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class WaitQueues {
-    private static final long FIRST_PAUSE_MILLIS = 25;
-    private static final long LONGEST_PAUSE_MILLIS = 400;
+    private static final Backoff BACKOFF = Backoff.ofMillis(25, 400);
 
     /** The operations of waiters. */
     interface Attempts {
@@ -189,8 +187,7 @@ final class WaitQueues {
             if (last instanceof Attempt.Granted granted) {
                 return Math.min(pollNanos, granted.holding().ttl().toNanos());
             }
-            long full = Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures - 1, 10));
-            return TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextLong(full / 2, full + 1));
+            return BACKOFF.jitteredNanos(failures - 1);
         }
     }
 }

@@ -6,12 +6,12 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One acquisition of a lock. It has a node in the lock's queue, and waits only for the node before it. When its node is first,
@@ -26,8 +26,7 @@ import java.util.concurrent.TimeUnit;
 // Failures are handled where a request completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Acquisition implements LockSession.Member {
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Backoff BACKOFF = Backoff.ofMillis(20, 1_000);
 
     private enum State {
         /** It has no known node yet. */
@@ -45,7 +44,7 @@ final class Acquisition implements LockSession.Member {
     private final Duration ttl;
     private final Duration wait;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
-    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private int retries;
     private State state = State.ENTERING;
     private LockSession session;
     private QueueNode node;
@@ -146,8 +145,7 @@ final class Acquisition implements LockSession.Member {
     private void later(Runnable step) {
         long delayNanos;
         synchronized (this) {
-            delayNanos = pauseNanos;
-            pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+            delayNanos = BACKOFF.delayNanos(retries++);
         }
         timer.schedule(delayNanos, step);
     }

@@ -307,8 +307,8 @@ abstract class Call<T> {
             if (ended) {
                 return;
             }
-            pauseNanos = context.backoff()
-                    .pauseNanos(failures().pause(), context.timer().nanoTime());
+            pauseNanos = context.retryDelays()
+                    .delayNanos(failures().pause(), context.timer().nanoTime());
         }
         context.timer().schedule(pauseNanos, address == null ? this::attemptNext : () -> attempt(address));
     }
@@ -408,7 +408,7 @@ abstract class Call<T> {
         }
         Optional<T> success = success(response);
         if (success.isPresent()) {
-            context.backoff().served();
+            context.retryDelays().served();
             // A late response to an attempt that was given up is a success too.
             if (provesLeader()) {
                 context.endpoints().provedLeader(address);

@@ -8,7 +8,7 @@ interface CallContext {
 
     CallTimeouts timeouts();
 
-    Backoff backoff();
+    RetryDelays retryDelays();
 
     /**
      * Completes the future of a call that has ended, on the executor of the application.

@@ -2,6 +2,7 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
@@ -83,8 +84,7 @@ public final class RaftClient implements AutoCloseable {
             rooms.put(kind, new CallRoom(builder.maxPendingCalls, builder.maxPendingBytes));
             leftRequests.put(kind, new CallRoom(builder.maxPendingCalls, builder.maxPendingBytes));
         }
-        context = new Context(
-                new Backoff(Durations.toMillis(builder.firstPause), Durations.toMillis(builder.longestPause), random));
+        context = new Context(new RetryDelays(Backoff.of(builder.firstPause, builder.longestPause), random));
         leaderWatch = new LeaderWatch(endpoints, timer, pending, this::status);
     }
 
@@ -264,10 +264,10 @@ public final class RaftClient implements AutoCloseable {
     }
 
     private final class Context implements CallContext {
-        private final Backoff backoff;
+        private final RetryDelays retryDelays;
 
-        Context(Backoff backoff) {
-            this.backoff = backoff;
+        Context(RetryDelays retryDelays) {
+            this.retryDelays = retryDelays;
         }
 
         @Override
@@ -281,8 +281,8 @@ public final class RaftClient implements AutoCloseable {
         }
 
         @Override
-        public Backoff backoff() {
-            return backoff;
+        public RetryDelays retryDelays() {
+            return retryDelays;
         }
 
         @Override

@@ -1,10 +1,12 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.port.Backoff;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +18,7 @@ final class DialPlan {
     private final Backoff backoff;
     private final Deque<HostAndPort> remaining = new ArrayDeque<>();
     private int round;
+    private int retries;
 
     /** @param addresses returns the currently known addresses, at least one, the most likely first */
     DialPlan(Supplier<? extends Collection<HostAndPort>> addresses, Backoff backoff) {
@@ -39,18 +42,23 @@ final class DialPlan {
 
     /** The time until {@link #next} should be called. */
     long pauseMillis() {
-        return remaining.isEmpty() ? backoff.nextDelayMillis() : 0;
+        return remaining.isEmpty() ? TimeUnit.NANOSECONDS.toMillis(backoff.jitteredNanos(retries++)) : 0;
     }
 
     /** Begins again with the most likely address and short pauses, since the next attempt will probably succeed. */
     void restart() {
         remaining.clear();
-        backoff.reset();
+        retries = 0;
     }
 
-    /** A connection ended after this time. The next round begins with the most likely address. */
+    /**
+     * A connection ended after this time. The next round begins with the most likely address. The backoff restarts only if the connection
+     * outlasted its maximum, so a peer that accepts connections and closes them at once is not called all the time.
+     */
     void workedFor(long millis) {
         remaining.clear();
-        backoff.workedFor(millis);
+        if (TimeUnit.MILLISECONDS.toNanos(millis) >= backoff.maxNanos()) {
+            retries = 0;
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft.network;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.Obstacle;
 import io.balsa.raft.proto.HelloReply;
 import io.netty.channel.Channel;
@@ -61,7 +62,7 @@ final class PeerConnection {
         TransportLimits limits = all.limits();
         this.outbox = new PeerOutbox(all, peer, loop);
         this.plan = new DialPlan(
-                () -> all.addresses().of(peer), new Backoff(limits.minBackoffMillis(), limits.maxBackoffMillis()));
+                () -> all.addresses().of(peer), Backoff.ofMillis(limits.minBackoffMillis(), limits.maxBackoffMillis()));
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------

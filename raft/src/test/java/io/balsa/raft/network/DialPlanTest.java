@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.Backoff;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -17,7 +18,7 @@ class DialPlanTest {
     private static final HostAndPort SAID = new HostAndPort("said", 1);
 
     private final PeerAddresses addresses = new PeerAddresses();
-    private final DialPlan plan = new DialPlan(() -> addresses.of(PEER), new Backoff(100, 400));
+    private final DialPlan plan = new DialPlan(() -> addresses.of(PEER), Backoff.ofMillis(100, 400));
 
     @Test
     void theNewestAddressIsTriedFirst() {
@@ -57,6 +58,17 @@ class DialPlanTest {
         addresses.putSaid(PEER, SAID);
         plan.restart();
         assertThat(plan.next()).isEqualTo(SAID);
+    }
+
+    @Test
+    void aShortConnectionDoesNotShortenThePauses() {
+        for (int i = 0; i < 20; i++) {
+            plan.pauseMillis();
+            plan.workedFor(399);
+        }
+        assertThat(plan.pauseMillis()).isBetween(200L, 400L);
+        plan.workedFor(400);
+        assertThat(plan.pauseMillis()).isBetween(50L, 100L);
     }
 
     @Test

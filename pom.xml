@@ -469,8 +469,8 @@
             <legacyMode>true</legacyMode>
             <detectLinks>false</detectLinks>
             <detectJavaApiLink>false</detectJavaApiLink>
-            <!-- Made by protoc. -->
-            <excludePackageNames>io.balsa.raft.proto:io.balsa.statemachine.proto</excludePackageNames>
+            <!-- Made by protoc, or not exported. -->
+            <excludePackageNames>io.balsa.raft.proto:io.balsa.statemachine.proto:io.balsa.statemachine.client:io.balsa.statemachine.client.*</excludePackageNames>
           </configuration>
         </plugin>
         <plugin>

@@ -124,7 +124,7 @@ class LockArchitectureTest {
     @ArchTest
     static final ArchRule SESSIONS_KNOW_NO_NODE = noClasses()
             .that()
-            .resideInAPackage("io.balsa.statemachine.session..")
+            .resideInAnyPackage("io.balsa.statemachine.session..", "io.balsa.statemachine.client..")
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                             "io.balsa.statemachine",

@@ -79,7 +79,11 @@ class WallClockTest {
     void whatKnowsOfLeasesGoesByTheClockThatCountsSuspensions() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.balsa.lock..", "io.balsa.statemachine.session..", "io.balsa.raft.node..")
+                .resideInAnyPackage(
+                        "io.balsa.lock..",
+                        "io.balsa.statemachine.session..",
+                        "io.balsa.statemachine.client..",
+                        "io.balsa.raft.node..")
                 .and(not(describe(
                         "only wait",
                         type -> THOSE_THAT_ONLY_WAIT.contains(type.getSimpleName())

@@ -19,7 +19,7 @@ class ClientArchitectureTest {
     @ArchTest
     static final ArchRule A_CLIENT_NEEDS_NO_STORAGE_AND_NO_NODE = noClasses()
             .that()
-            .resideInAPackage("io.balsa.statemachine.session")
+            .resideInAnyPackage("io.balsa.statemachine.session", "io.balsa.statemachine.client..")
             .should()
             .transitivelyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
                     "io.balsa.raft.storage..",
@@ -29,4 +29,20 @@ class ClientArchitectureTest {
                     "net.openhft..",
                     "org.agrona..",
                     "org.jctools.."));
+
+    @ArchTest
+    static final ArchRule FEATURES_KNOW_ONLY_THE_ENGINE = noClasses()
+            .that()
+            .resideInAPackage("io.balsa.statemachine.client.*..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.balsa.statemachine.client");
+
+    @ArchTest
+    static final ArchRule THE_ENGINE_KNOWS_NO_FEATURE = noClasses()
+            .that()
+            .resideInAnyPackage("..client.engine", "..client.wire")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..client.features", "..client.parked");
 }

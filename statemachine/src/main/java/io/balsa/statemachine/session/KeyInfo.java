@@ -9,14 +9,19 @@ public final class KeyInfo {
     private final KeyValue shown;
     private final int size;
 
-    /** @param shown the key with its value, or with the beginning of it */
-    KeyInfo(KeyValue shown, int size) {
+    /**
+     * Creates an element of a list.
+     *
+     * @param shown the key with its value, or with the beginning of it
+     * @param size the length of the whole value in bytes
+     */
+    public KeyInfo(KeyValue shown, int size) {
         this.shown = shown;
         this.size = size;
     }
 
     /** The key with its value, or with the beginning of it. */
-    KeyValue shown() {
+    public KeyValue shown() {
         return shown;
     }
 

@@ -144,9 +144,9 @@ public final class KeyRange {
         return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, valueBytes, revision, true);
     }
 
-    KeyRange withoutValues() {
-        return new KeyRange(
-                prefix, onlyThisKey, fromKey, beforeKey, afterKey, Integer.MAX_VALUE, 0, revision, withPrevious);
+    /** The same keys without their values. */
+    public KeyRange withoutValues() {
+        return new KeyRange(prefix, onlyThisKey, fromKey, beforeKey, afterKey, most, 0, revision, withPrevious);
     }
 
     private static void positive(String what, int value) {
@@ -156,57 +156,55 @@ public final class KeyRange {
     }
 
     /** Whether a key belongs to the range, apart from {@link #first}. */
-    boolean contains(String key) {
+    public boolean contains(String key) {
         return (onlyThisKey ? key.equals(prefix) : key.startsWith(prefix))
                 && (fromKey.isEmpty() || UnicodeText.compare(key, fromKey) >= 0)
                 && (beforeKey.isEmpty() || UnicodeText.compare(key, beforeKey) < 0)
                 && (afterKey.isEmpty() || UnicodeText.compare(key, afterKey) > 0);
     }
 
-    /** Whether no key after this one, which begins with the prefix, can belong to the range. */
-    boolean endsBefore(String key) {
-        return onlyThisKey || (!beforeKey.isEmpty() && UnicodeText.compare(key, beforeKey) >= 0);
-    }
-
     /** What all keys of the range begin with, or its only key. */
-    String prefix() {
+    public String prefix() {
         return prefix;
     }
 
-    boolean isOnlyOneKey() {
+    /** Whether the range is {@linkplain #ofKey one key}. */
+    public boolean isOnlyOneKey() {
         return onlyThisKey;
     }
 
-    /** Empty for the beginning. */
-    String fromKey() {
+    /** The inclusive lower bound of {@link #between}; empty for none. */
+    public String fromKey() {
         return fromKey;
     }
 
-    /** Empty for the end. */
-    String beforeKey() {
+    /** The exclusive upper bound of {@link #between}; empty for none. */
+    public String beforeKey() {
         return beforeKey;
     }
 
-    /** Empty for the beginning. */
-    String afterKey() {
+    /** The exclusive lower bound of {@link #after(String)}; empty for none. */
+    public String afterKey() {
         return afterKey;
     }
 
-    int most() {
+    /** The count of {@link #first}; {@link Integer#MAX_VALUE} for all keys. */
+    public int limit() {
         return most;
     }
 
-    /** 0 for no values. */
-    int valueBytes() {
+    /** How many bytes of each value a list has; 0 for no values. */
+    public int valueBytes() {
         return valueBytes;
     }
 
-    /** 0 for the present state. */
-    long revision() {
+    /** The index of {@link #atRevision}; 0 for the current state. */
+    public long revision() {
         return revision;
     }
 
-    boolean hasPrevious() {
+    /** Whether a watch reports {@linkplain #withPrevious previous values}. */
+    public boolean hasPrevious() {
         return withPrevious;
     }
 

@@ -4,6 +4,8 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.Wire;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

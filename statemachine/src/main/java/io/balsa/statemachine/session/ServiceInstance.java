@@ -1,5 +1,6 @@
 package io.balsa.statemachine.session;
 
+import io.balsa.statemachine.client.wire.InstanceTags;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -39,7 +40,7 @@ public record ServiceInstance(
     /** The largest {@link #weight()}. */
     public static final int MAX_WEIGHT = 65_535;
 
-    static final int MAX_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     /** @throws IllegalArgumentException if the port is invalid, or a string has half of a surrogate pair */
     public ServiceInstance {

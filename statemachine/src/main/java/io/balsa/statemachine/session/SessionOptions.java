@@ -118,11 +118,6 @@ public record SessionOptions(
         this(ttl, requestTimeout, clientName, clusterId, keepAlive, Optional.of(requestTimeout));
     }
 
-    /** How long to wait until the session is open, if the cluster was ready before. */
-    Duration timeToOpen() {
-        return openTimeout.orElse(requestTimeout);
-    }
-
     /** The same options with another timeout for opening; see {@link Builder#openTimeout}. */
     public SessionOptions withOpenTimeout(Duration timeout) {
         return new SessionOptions(

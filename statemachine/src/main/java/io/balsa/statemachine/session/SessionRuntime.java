@@ -15,6 +15,19 @@ public interface SessionRuntime extends Clock {
      */
     Runnable schedule(long delayNanos, Runnable task);
 
+    /**
+     * Runs the turns of the client's loop, which owns the state of the session. A turn never blocks, and the next one is submitted only after it. By
+     * default the thread that finds the loop idle runs the turn.
+     */
+    default Executor loop() {
+        return Runnable::run;
+    }
+
+    /** Runs the next turn of the {@linkplain #loop loop} when one has left tasks behind. */
+    default Executor busyLoop() {
+        return loop();
+    }
+
     /** Completes the futures of callers, one after the other while their continuations do not block. After the end of the session it runs them on the calling thread. */
     Executor callbacks();
 

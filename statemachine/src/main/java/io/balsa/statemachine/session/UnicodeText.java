@@ -104,8 +104,8 @@ public final class UnicodeText {
         return -1;
     }
 
-    /** The bytes of a string in UTF-8. */
-    static long bytes(String text) {
+    /** The length of a string in UTF-8, in bytes. The limits of names are in this unit. */
+    public static long bytes(String text) {
         long bytes = 0;
         for (int i = 0; i < text.length(); i++) {
             char unit = text.charAt(i);

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Error;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -98,7 +99,7 @@ class BackgroundSessionTest {
     void readsWaitForTheFirstSession() {
         Session session = CLIENTS.over(client, PATIENT);
         CompletableFuture<Optional<KeyValue>> local = session.keyValues().getAsync("none", ReadConsistency.LOCAL);
-        assertThat(((ClientSession) session).sessions().waiting()).isEqualTo(1);
+        assertThat(((ClientSession) session).engine().sessions().waiting()).isEqualTo(1);
         server.unreachable(false);
         assertThat(local.join()).isEmpty();
         assertThat(session.id()).isPositive();
@@ -126,7 +127,7 @@ class BackgroundSessionTest {
         // The request is removed just after the caller gets the failure.
         Awaitility.await()
                 .atMost(LONG)
-                .until(() -> ((ClientSession) session).sessions().waiting() == 0);
+                .until(() -> ((ClientSession) session).engine().sessions().waiting() == 0);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.statemachine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.client.engine.CommandWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

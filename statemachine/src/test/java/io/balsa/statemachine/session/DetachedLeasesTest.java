@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.client.features.DetachedLeases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

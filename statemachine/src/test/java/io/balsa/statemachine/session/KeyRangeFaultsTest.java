@@ -8,6 +8,8 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.client.SessionlessClient;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Put;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.WatchServices;
@@ -156,6 +157,7 @@ class RegistryOverNetworkTest {
         List<CompletableFuture<Optional<Answer>>> answers = new ArrayList<>();
         for (int i = 0; i < WATCHERS; i++) {
             answers.add(clients.get(i % CLIENTS)
+                    .engine()
                     .await(ReadConsistency.SESSION, afterIndex, q -> q.setWatchServices(query), LONG, "watch"));
         }
         return answers;

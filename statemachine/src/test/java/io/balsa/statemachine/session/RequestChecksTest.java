@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.SessionOpened;
 import io.balsa.statemachine.transaction.Action;

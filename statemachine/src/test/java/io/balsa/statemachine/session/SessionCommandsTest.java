@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.client.engine.Operation;
+import io.balsa.statemachine.client.engine.Outcome;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.AwaitedLock;
 import io.balsa.statemachine.proto.Error;
@@ -72,10 +75,11 @@ class SessionCommandsTest {
     private void fillTheWindow() {
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < MAX_UNDER_WAY; i++) {
-            outcomes.add(session.commands().submit(operation("fill the window")));
+            outcomes.add(session.engine().commands().submit(operation("fill the window")));
         }
         assertThat(outcomes).noneMatch(CompletableFuture::isDone);
-        assertThat(session.commands().submit(operation("one too many"))).isCompletedExceptionally();
+        assertThat(session.engine().commands().submit(operation("one too many")))
+                .isCompletedExceptionally();
     }
 
     /** The client of the session has a higher limit, so it never refuses what the session has accepted. */
@@ -94,7 +98,8 @@ class SessionCommandsTest {
                 .hasMessageContaining("wait for answers");
         assertThat(sent).hasSize(1 + 32);
 
-        CompletableFuture<Outcome> waiting = session.commands()
+        CompletableFuture<Outcome> waiting = session.engine()
+                .commands()
                 .submitInTurn(new Operation(
                         "wait for room",
                         command -> command.setKeepAlive(KeepAlive.getDefaultInstance()),
@@ -108,7 +113,7 @@ class SessionCommandsTest {
     @Test
     void aLateTimerDoesNotFailACommandThatWasSentAfterItsWait() {
         fillTheWindow();
-        CompletableFuture<Outcome> outcome = session.commands().submitInTurn(operation("wait for room"));
+        CompletableFuture<Outcome> outcome = session.engine().commands().submitInTurn(operation("wait for room"));
         Runnable timeout = scheduled.get(scheduled.size() - 1);
         server.answer(1, Result.newBuilder());
         assertThat(sent).hasSize(1 + MAX_UNDER_WAY + 1);
@@ -123,7 +128,7 @@ class SessionCommandsTest {
     @Test
     void aCommandThatFailedAsNotSentIsNotSentLater() {
         fillTheWindow();
-        CompletableFuture<Outcome> outcome = session.commands().submitInTurn(operation("wait for room"));
+        CompletableFuture<Outcome> outcome = session.engine().commands().submitInTurn(operation("wait for room"));
         scheduled.get(scheduled.size() - 1).run();
         assertThatThrownBy(outcome::join)
                 .isInstanceOf(CompletionException.class)
@@ -131,7 +136,7 @@ class SessionCommandsTest {
                 .hasMessageContaining("was not sent");
         server.answer(1, Result.newBuilder());
         assertThat(sent).hasSize(1 + MAX_UNDER_WAY);
-        assertThat(session.commands().submit(operation("next")))
+        assertThat(session.engine().commands().submit(operation("next")))
                 .as("it took no room")
                 .isNotDone();
     }
@@ -139,7 +144,7 @@ class SessionCommandsTest {
     @Test
     void aCommandThatWasNotSentBeforeTheEndOfTheSessionIsNotSentLater() {
         AtomicInteger filled = new AtomicInteger();
-        CompletableFuture<Outcome> outcome = session.commands().submit(new Operation("put 'k'", command -> {
+        CompletableFuture<Outcome> outcome = session.engine().commands().submit(new Operation("put 'k'", command -> {
             command.setKeepAlive(KeepAlive.getDefaultInstance());
             // The first call only checks the command.
             if (filled.incrementAndGet() == 2) {
@@ -158,7 +163,7 @@ class SessionCommandsTest {
     @Test
     void aCommandThatWasNotSentBeforeTheSessionWasClosedSaysSo() {
         AtomicInteger filled = new AtomicInteger();
-        CompletableFuture<Outcome> outcome = session.commands().submit(new Operation("put 'k'", command -> {
+        CompletableFuture<Outcome> outcome = session.engine().commands().submit(new Operation("put 'k'", command -> {
             command.setKeepAlive(KeepAlive.getDefaultInstance());
             // The first call only checks the command.
             if (filled.incrementAndGet() == 2) {
@@ -185,7 +190,7 @@ class SessionCommandsTest {
 
     @Test
     void aCommandThatReachedNoServerBeforeTheSessionWasClosedSaysSo() {
-        CompletableFuture<Outcome> outcome = session.commands().submit(operation("put 'k'"));
+        CompletableFuture<Outcome> outcome = session.engine().commands().submit(operation("put 'k'"));
         // The client tries again after a pause.
         sent.get(1).complete(new ClientResponse.Unavailable("it is starting"));
         assertThat(outcome).isNotDone();
@@ -201,11 +206,12 @@ class SessionCommandsTest {
         CompletableFuture<Optional<LockGrant>> lock =
                 session.locks().acquireAsync(LockRequest.exclusive("lock", TTL).waiting(TTL.multipliedBy(6)));
         server.answer(1, Result.newBuilder().setLockQueued(LockQueued.getDefaultInstance()));
-        CompletableFuture<?> noticing = session.commands().submit(operation("notice the loss"));
+        CompletableFuture<?> noticing = session.engine().commands().submit(operation("notice the loss"));
         server.answer(3, Result.newBuilder().setError(Error.newBuilder().setCode(Error.Code.SESSION_EXPIRED)));
         assertThat(noticing).isCompletedExceptionally();
         for (int i = 0; i < MAX_UNDER_WAY; i++) {
-            CompletableFuture<?> filling = session.commands().submit(operation("fill the next session's window"));
+            CompletableFuture<?> filling =
+                    session.engine().commands().submit(operation("fill the next session's window"));
             assertThat(filling).isNotDone();
         }
         Answer neitherWaitsNorHolds = Answer.newBuilder()

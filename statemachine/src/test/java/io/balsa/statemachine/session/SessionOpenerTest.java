@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.SessionOpened;
 import java.time.Duration;

@@ -9,6 +9,8 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.ClientSession;
+import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Result;
@@ -169,11 +171,11 @@ class SessionRecoveryTest {
                 session.keyValues().putAsync("k", new byte[1 << 20]),
                 session.locks().acquireAsync("orders", TTL, Duration.ZERO),
                 session.barriers().arriveAsync("start", 2, Duration.ZERO));
-        assertThat(session.sessions().waiting()).isEqualTo(requests.size());
+        assertThat(session.engine().sessions().waiting()).isEqualTo(requests.size());
 
         time.advance(OUTAGE_MILLIS);
         assertThat(requests).allMatch(CompletableFuture::isCompletedExceptionally);
-        assertThat(session.sessions().waiting()).isZero();
+        assertThat(session.engine().sessions().waiting()).isZero();
     }
 
     @Test
@@ -501,8 +503,10 @@ class SessionRecoveryTest {
                         "orders",
                         new NotedHolders(
                                 told,
-                                () -> whileAsking.set(
-                                        () -> watching.dependents().all().forEach(Dependents.Dependent::sessionLost))));
+                                () -> whileAsking.set(() -> watching.engine()
+                                        .dependents()
+                                        .all()
+                                        .forEach(Dependents.Dependent::sessionLost))));
         time.advance(1_000);
         assertThat(told).containsExactly("free", "lost", "free");
         watching.detach();

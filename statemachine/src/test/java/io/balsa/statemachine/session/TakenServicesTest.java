@@ -7,6 +7,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Query;
 import java.time.Duration;

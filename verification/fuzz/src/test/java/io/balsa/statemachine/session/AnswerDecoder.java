@@ -6,6 +6,8 @@ import io.balsa.fuzz.Decoder;
 import io.balsa.fuzz.MessageFiller;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.network.RawInput;
+import io.balsa.statemachine.client.wire.LockWire;
+import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,96 @@
+package io.balsa.statemachine.client;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.client.ClientMachines;
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.network.ClientCluster;
+import io.balsa.raft.network.NettyRaftService;
+import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.network.Tls;
+import io.balsa.statemachine.client.engine.SessionThreads;
+import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.SessionRuntime;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Opens sessions over the network. */
+public final class SessionConnector {
+    private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(2);
+
+    private SessionConnector() {}
+
+    /** Makes a session over a client. */
+    private interface Opening {
+        ClientSession open(RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime);
+    }
+
+    public static Session connect(String addresses, SessionOptions options) {
+        return connect(addresses, options, ClientMachines::forClientOf, ClientSession::open);
+    }
+
+    public static Session connect(String addresses, SessionOptions options, ClientMachine machine) {
+        return connect(addresses, options, servers -> machine, ClientSession::open);
+    }
+
+    /** Sends nothing yet. */
+    public static ClientSession connectOnDemand(String addresses, SessionOptions options) {
+        return connect(addresses, options, ClientMachines::forClientOf, ClientSession::onDemand);
+    }
+
+    /** Over a client that {@code closeClient} closes. */
+    public static ClientSession onDemand(RaftClient client, SessionOptions options, Runnable closeClient) {
+        return ClientSession.onDemand(
+                client, closeClient, options, new SessionThreads(ClientMachine.here(), Optional.empty()));
+    }
+
+    private static ClientSession connect(
+            String addresses,
+            SessionOptions options,
+            Function<List<String>, ClientMachine> machineOf,
+            Opening opening) {
+        List<HostAndPort> servers = Arrays.stream(addresses.split(",", -1))
+                .map(address -> HostAndPort.parse(address.strip()))
+                .distinct()
+                .toList();
+        List<String> names = servers.stream().map(HostAndPort::toString).toList();
+        ClientMachine machine = machineOf.apply(names);
+        ServiceConnectionLimits limits =
+                ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(Durations.toMillis(options.requestTimeout()));
+        Tls tls = Tls.open(options.tls());
+        NetworkThreads threads = NetworkThreads.create("session", 1);
+        ClientCluster cluster = ClientCluster.of(options.clusterId(), servers, limits, tls, threads);
+        RaftClient client = RaftClient.builder()
+                .name("session")
+                .addresses(names)
+                .connector(address -> machine.wayTo(
+                        address,
+                        new NettyRaftService(
+                                HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads)))
+                .timer(machine.timer("balsa-client-session"))
+                .executor(Runnable::run)
+                .attemptTimeout(attemptTimeout(options))
+                .tracing(options.tracing())
+                .build();
+        Runnable closeClient = () -> {
+            client.close();
+            threads.close();
+        };
+        ClientSession session = opening.open(
+                client, closeClient, options, new SessionThreads(machine, Optional.of(threads.taskLoop())));
+        cluster.onChange(session::endedWithItsCluster);
+        return session;
+    }
+
+    /** Short enough to try another server before the request timeout. */
+    private static Duration attemptTimeout(SessionOptions options) {
+        Duration half = Durations.atLeastOneMilli(options.requestTimeout().dividedBy(2));
+        return half.compareTo(LONGEST_ATTEMPT) < 0 ? half : LONGEST_ATTEMPT;
+    }
+}

@@ -1,0 +1,212 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.SessionRuntime;
+import io.balsa.statemachine.session.SessionState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** What the features of one client share: its loop, its sessions at the cluster, its commands and its reads. */
+public final class Engine {
+    private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final boolean opensOnDemand;
+    private final SessionOptions options;
+    private final SessionRuntime runtime;
+    private final Loop loop;
+    private final SessionReads reads;
+    private final SessionSuccession sessions;
+    private final SessionCommands commands;
+    private final StateListeners listeners;
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private final Dependents dependents = new Dependents(ended::get);
+    private final WaitLimit waits = new WaitLimit();
+    private final AtomicLong lastHolder = new AtomicLong();
+
+    /** @param restore see {@link SessionSuccession} */
+    public Engine(
+            RaftClient client,
+            SessionOptions options,
+            SessionRuntime runtime,
+            UnaryOperator<String> explanation,
+            SessionOpener.Opened opened,
+            boolean opensOnDemand,
+            BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore) {
+        this.opensOnDemand = opensOnDemand;
+        this.options = options;
+        this.runtime = runtime;
+        this.loop = new Loop(runtime);
+        this.reads = new SessionReads(client, options.requestTimeout(), !opensOnDemand);
+        this.listeners = new StateListeners(runtime.events());
+        this.sessions = new SessionSuccession(
+                opened, client, options, runtime, reads, listeners, explanation, restore, this::tellOfLoss);
+        this.commands = opensOnDemand
+                ? new SingleCommands(client, reads, this, sessions, runtime, options.requestTimeout())
+                : new SessionCommands(this, sessions, runtime, options.requestTimeout());
+    }
+
+    /** The loop that owns the state of this client. */
+    public Loop loop() {
+        return loop;
+    }
+
+    public SessionOptions options() {
+        return options;
+    }
+
+    public StateListeners listeners() {
+        return listeners;
+    }
+
+    /** The id of the current session at the cluster. */
+    public long id() {
+        return sessions.present().id();
+    }
+
+    public SessionState state() {
+        return ended.get() ? SessionState.CLOSED : sessions.present().liveness().state();
+    }
+
+    public long lastSeenIndex() {
+        return reads.seenIndex();
+    }
+
+    /** Rejects all further requests. Returns true only for the first call. */
+    public boolean markClosed() {
+        return ended.compareAndSet(false, true);
+    }
+
+    private void tellOfLoss() {
+        for (Dependents.Dependent dependent : dependents.all()) {
+            dependent.sessionLost();
+        }
+    }
+
+    public SessionCommands commands() {
+        return commands;
+    }
+
+    /** The sessions at the cluster. */
+    public SessionSuccession sessions() {
+        return sessions;
+    }
+
+    public SessionRuntime runtime() {
+        return runtime;
+    }
+
+    /** Everything that ends when the application closes the session. */
+    public Dependents dependents() {
+        return dependents;
+    }
+
+    /** Whether the application has closed the session. */
+    public boolean isClosed() {
+        return ended.get();
+    }
+
+    /** The next unused holder number of a lock. */
+    public long nextLockHolder() {
+        return lastHolder.incrementAndGet();
+    }
+
+    /** The limit of waits in this session. */
+    public WaitLimit waits() {
+        return waits;
+    }
+
+    /**
+     * The time for a request with several steps, without the time for which it waits. It is slightly longer than the request
+     * timeout: so the single step fails first, with the more exact reason.
+     */
+    public long stepTimeoutNanos() {
+        return Durations.toNanos(options.requestTimeout()) + LAST_ANSWER_NANOS;
+    }
+
+    /** See {@link SessionReads#history}. */
+    public int history() {
+        return reads.history();
+    }
+
+    /** A future for a caller. Its continuations run on the callback thread of the session. */
+    public <T> CompletableFuture<T> deliver(CompletableFuture<T> internal) {
+        return Futures.handOver(internal, runtime.callbacks());
+    }
+
+    /** Reads the present state. {@code SESSION} reads see everything that this session has seen. */
+    public CompletableFuture<Answer> read(ReadConsistency consistency, Consumer<Query.Builder> query, String what) {
+        if (ended.get()) {
+            return CompletableFuture.failedFuture(closed(what));
+        }
+        return opensOnDemand || sessions.wasOpen()
+                ? reads.read(consistency, query, what)
+                : EarlyRead.start(
+                        this,
+                        query,
+                        what,
+                        options.requestTimeout(),
+                        rest -> reads.read(consistency, query, rest, what));
+    }
+
+    /** Asks one server for its status. */
+    public CompletableFuture<NodeStatus> status(String address) {
+        return ended.get() ? CompletableFuture.failedFuture(closed("status of " + address)) : reads.status(address);
+    }
+
+    /** See {@link SessionReads#checkHistory}. */
+    public CompletableFuture<Long> checkHistory(String what) {
+        return ended.get() ? CompletableFuture.failedFuture(closed(what)) : reads.checkHistory(what);
+    }
+
+    /** Waits for an answer; see {@link SessionReads#await}. */
+    public CompletableFuture<Optional<Answer>> await(
+            ReadConsistency consistency, long minIndex, Consumer<Query.Builder> query, Duration timeout, String what) {
+        if (ended.get()) {
+            return CompletableFuture.failedFuture(closed(what));
+        }
+        return opensOnDemand || sessions.wasOpen()
+                ? reads.await(consistency, minIndex, query, timeout, what)
+                : EarlyRead.start(
+                        this, query, what, timeout, rest -> reads.await(consistency, minIndex, query, rest, what));
+    }
+
+    /** Waits for many answers; see {@link SessionReads#watch}. Before the session is open, there is only one. */
+    public CompletableFuture<Optional<Answer>> watch(
+            long minIndex,
+            Consumer<Query.Builder> query,
+            Duration timeout,
+            String what,
+            Predicate<ClientResponse.Answer> answers) {
+        return !ended.get() && (opensOnDemand || sessions.wasOpen())
+                ? reads.watch(minIndex, query, timeout, what, answers)
+                : await(ReadConsistency.SESSION, minIndex, query, timeout, what);
+    }
+
+    /** Reads an answer that {@link #watch} has passed on. */
+    public Answer read(ClientResponse.Answer answer, String what) {
+        return reads.read(answer, what);
+    }
+
+    /** The failure of a request after the application has closed the session. */
+    public RequestException closed(String what) {
+        return ClusterSession.closed(what, id());
+    }
+}

@@ -1,0 +1,172 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.BatchingExecutor;
+import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.port.TaskLoop;
+import io.balsa.statemachine.session.SessionRuntime;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The threads of one session: a timer, a thread that completes the futures of callers, a thread that calls the listeners,
+ * and one for each watch. The timer runs no code of the application, so slow listeners and continuations do not delay the
+ * end of the session. If a listener or continuation blocks, another thread goes on with the others. All but the timer exist only while they have
+ * tasks.
+ */
+public final class SessionThreads implements SessionRuntime {
+    private static final long IDLE_SECONDS = 5;
+    private static final long END_SECONDS = 2;
+    private static final SecureRandom RANDOM = new SecureRandom();
+    /** For the thread names of sessions that have no id yet. */
+    private static final AtomicLong UNNUMBERED = new AtomicLong();
+
+    /** Relieve callers and nodes of loops that stay busy. They run no application code, and exit when they are idle. */
+    private static final Executor BUSY_LOOPS = new ApplicationThreads("balsa-client-loop");
+
+    private final ClientMachine machine;
+    private final Optional<TaskLoop> network;
+    private volatile String prefix;
+    private ThreadTimer timer;
+    private ApplicationThreads callbackThread;
+    private Executor callbacks;
+    private ApplicationThreads events;
+
+    /**
+     * Creates the threads when the session begins.
+     *
+     * @param machine of this client
+     * @param network the network thread of the session, if no other session uses it
+     */
+    public SessionThreads(ClientMachine machine, Optional<TaskLoop> network) {
+        this.machine = machine;
+        this.network = network;
+    }
+
+    @Override
+    public void begin(long session) {
+        prefix = "balsa-session-"
+                + (session == SessionOpener.NONE ? "background" + UNNUMBERED.incrementAndGet() : session) + "-";
+        timer = machine.timer(prefix + "timer");
+        callbackThread = new ApplicationThreads(prefix + "callbacks", 1);
+        callbacks = gathering(callbackThread);
+        events = new ApplicationThreads(prefix + "events", 1);
+    }
+
+    @Override
+    public long nanoTime() {
+        return machine.nanoTime();
+    }
+
+    @Override
+    public long elapsedNanos(long earlierNanos, long laterNanos) {
+        return machine.elapsedNanos(earlierNanos, laterNanos);
+    }
+
+    @Override
+    public ClientMachine machine() {
+        return machine;
+    }
+
+    @Override
+    public byte[] nonce(int bytes) {
+        byte[] nonce = new byte[bytes];
+        RANDOM.nextBytes(nonce);
+        return nonce;
+    }
+
+    @Override
+    public Runnable schedule(long delayNanos, Runnable task) {
+        // After the end of the session the task does not run, and nothing waits for it.
+        return timer.schedule(delayNanos, task);
+    }
+
+    @Override
+    public Executor loop() {
+        return network.<Executor>map(thread -> thread::execute).orElse(Runnable::run);
+    }
+
+    @Override
+    public Executor busyLoop() {
+        return network.isPresent() ? loop() : BUSY_LOOPS;
+    }
+
+    @Override
+    public Executor callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public Executor direct() {
+        return network.isPresent() ? Runnable::run : callbacks;
+    }
+
+    @Override
+    public Executor gathering(Executor target) {
+        return network.<Executor>map(loop -> new BatchingExecutor(loop, target)).orElse(target);
+    }
+
+    @Override
+    public Executor events() {
+        return events;
+    }
+
+    @Override
+    public WatchExecutor watchExecutor(String name) {
+        // Tasks after the end of the watch are not needed.
+        return new WatchThread(single(prefix + "watch-" + name));
+    }
+
+    @Override
+    public void end() {
+        timer.close();
+        if (callbacks instanceof BatchingExecutor batches) {
+            batches.split();
+        }
+        callbackThread.close();
+        events.close();
+    }
+
+    @Override
+    public void awaitEnd() throws InterruptedException {
+        if (!Thread.currentThread().getName().startsWith(prefix)) {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
+            timer.awaitEnd(deadline - System.nanoTime());
+            if (callbackThread.awaitEnd(deadline - System.nanoTime())) {
+                events.awaitEnd(deadline - System.nanoTime());
+            }
+        }
+    }
+
+    private static ThreadPoolExecutor single(String name) {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.named(name),
+                new ThreadPoolExecutor.DiscardPolicy());
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    private record WatchThread(ThreadPoolExecutor executor) implements WatchExecutor {
+        @Override
+        public void execute(Runnable task) {
+            executor.execute(task);
+        }
+
+        @Override
+        public void close() {
+            executor.shutdown();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.statemachine.session.Registration;
+import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.statemachine.session.SessionListener;
+import io.balsa.statemachine.session.SessionState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Thread-safe. */
+public final class StateListeners {
+    private static final Logger LOG = LoggerFactory.getLogger(StateListeners.class);
+
+    private final Executor events;
+    private final List<Listening> listeners = new ArrayList<>();
+    private SessionState last = SessionState.CONNECTED;
+
+    /** One listener, and the last of its calls. */
+    private final class Listening {
+        private final SessionListener listener;
+        private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
+
+        Listening(SessionListener listener) {
+            this.listener = listener;
+        }
+
+        /** Calls the listener after its earlier calls. */
+        void call(String what, Consumer<SessionListener> call) {
+            latest = latest.handleAsync(
+                    (done, defect) -> {
+                        try {
+                            call.accept(listener);
+                        } catch (RuntimeException e) {
+                            LOG.error("a listener of a session failed {}", what, e);
+                        }
+                        return null;
+                    },
+                    events);
+        }
+    }
+
+    /** @param events calls the listeners, one after the other while they do not block */
+    public StateListeners(Executor events) {
+        this.events = events;
+    }
+
+    /** Adds a listener. It gets the last announced state and all later ones. */
+    public synchronized Registration add(SessionListener listener) {
+        Listening added = new Listening(listener);
+        listeners.add(added);
+        tell(added, last);
+        return () -> remove(added);
+    }
+
+    private synchronized void remove(Listening listening) {
+        listeners.remove(listening);
+    }
+
+    /** Announces a state. Nothing follows {@link SessionState#CLOSED}. */
+    public synchronized void announce(SessionState state) {
+        if (state == last || last == SessionState.CLOSED) {
+            return;
+        }
+        last = state;
+        List.copyOf(listeners).forEach(each -> tell(each, state));
+    }
+
+    /** Completed normally when the listeners have returned from all calls for what was announced so far. */
+    synchronized CompletableFuture<Void> told() {
+        return CompletableFuture.allOf(
+                listeners.stream().map(each -> each.latest).toArray(CompletableFuture[]::new));
+    }
+
+    private static void tell(Listening listening, SessionState state) {
+        listening.call("on " + state, listener -> listener.onStateChanged(state));
+    }
+
+    /** Announces that another client has registered a service instance of this session. */
+    public synchronized void serviceTaken(ServiceInstance instance, long otherSession) {
+        for (Listening each : List.copyOf(listeners)) {
+            each.call("when a service was taken", listener -> listener.onServiceTaken(instance, otherSession));
+        }
+    }
+}

@@ -1,0 +1,510 @@
+package io.balsa.statemachine.client.features;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.google.protobuf.ByteString;
+import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.client.engine.Operation;
+import io.balsa.statemachine.client.engine.Outcome;
+import io.balsa.statemachine.client.engine.SessionOpener;
+import io.balsa.statemachine.client.parked.DetachedAcquisition;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.LockWire;
+import io.balsa.statemachine.client.wire.RequestChecks;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.AwaitLock;
+import io.balsa.statemachine.proto.CloseSession;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.Error;
+import io.balsa.statemachine.proto.GetLock;
+import io.balsa.statemachine.proto.GetSession;
+import io.balsa.statemachine.proto.ListServices;
+import io.balsa.statemachine.proto.OpenSession;
+import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.RegisterService;
+import io.balsa.statemachine.proto.ReleaseLock;
+import io.balsa.statemachine.proto.RenewLock;
+import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.SessionState;
+import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.statemachine.session.LockGrant;
+import io.balsa.statemachine.session.LockId;
+import io.balsa.statemachine.session.LockRequest;
+import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.SessionRuntime;
+import io.balsa.statemachine.session.StateClient;
+import io.balsa.statemachine.session.UnicodeText;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Locks and registrations that no process keeps alive by itself. Their client renews them by requests, each through any server.
+ *
+ * <p>Each lock and each registration has a session of its own at the cluster, whose TTL is that of the lock or registration. No process
+ * counts the commands of such a session. So their numbers come from the log: a command has the index after the last entry that its sender
+ * has seen. It acknowledges all lower numbers. The command gets a later entry than that, so of two commands that follow each other, the
+ * second has the higher number. Each command may be executed again with another number, since that changes nothing. The exceptions are the request
+ * for the lock, its release and the end of the session. They have higher numbers, which are never acknowledged.
+ */
+public final class DetachedLeases {
+    /** The holder of each lock. The holders of a {@link Session} begin with 1, so this number tells the two kinds of leases apart. */
+    public static final long HOLDER = 0;
+
+    private static final long ACQUIRE = Long.MAX_VALUE;
+
+    /** Each release has a number of its own from here on. So only a retry gets the result of an earlier one. */
+    private static final long RELEASES = 1L << 62;
+
+    private static final long CLOSE = Long.MAX_VALUE - 2;
+
+    private static final int NONCE_BYTES = 16;
+
+    /** For a session that sends one command. */
+    private static final Duration SHORT_TTL = Duration.ofSeconds(15);
+
+    /** How often a command is sent with another number, after other commands of the same session came in between. */
+    private static final int MAX_TRIES = 5;
+
+    private final RaftClient client;
+    private final SessionOptions options;
+    private final String shownName;
+    private final SessionRuntime runtime;
+    /** The releases without an answer, also of the others of this client. Compared by identity. */
+    private final Set<CompletableFuture<Boolean>> releases;
+
+    /** The answer of a server, and the index of the last entry that it had applied. */
+    private record Read(long index, Answer answer) {}
+
+    /** @param shownName the name that the cluster shows with the leases; the others in the options tell the attempts of clients apart */
+    public DetachedLeases(RaftClient client, SessionOptions options, String shownName, SessionRuntime runtime) {
+        this(client, options, shownName, runtime, ConcurrentHashMap.newKeySet());
+    }
+
+    private DetachedLeases(
+            RaftClient client,
+            SessionOptions options,
+            String shownName,
+            SessionRuntime runtime,
+            Set<CompletableFuture<Boolean>> releases) {
+        this.client = client;
+        this.options = options;
+        this.shownName = shownName;
+        this.runtime = runtime;
+        this.releases = releases;
+    }
+
+    /** See {@link StateClient#shownAs}. */
+    public DetachedLeases shownAs(String name) {
+        return new DetachedLeases(client, options, name, runtime, releases);
+    }
+
+    /** See {@link StateClient#acquireLockAsync}. */
+    // The failure of a continuation reaches the future that it completes.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public CompletableFuture<Optional<LockGrant>> acquire(LockRequest request, Optional<String> attempt) {
+        String what = "acquire lock '" + request.name() + "'";
+        Optional<InvalidRequestException> refusal =
+                RequestChecks.command(what, command -> command.setAcquireLock(LockWire.acquire(request, HOLDER, 0)));
+        if (refusal.isEmpty()) {
+            refusal = attempt.flatMap(DetachedLeases::problem)
+                    .map(problem -> new InvalidRequestException(what + " was refused: " + problem));
+        }
+        if (refusal.isPresent()) {
+            return failedFuture(refusal.get());
+        }
+        ByteString nonce = attempt.map(text -> nonceOf("lock", request.name(), millis(request.ttl()), text))
+                .orElseGet(() -> ByteString.copyFrom(runtime.nonce(NONCE_BYTES)));
+        DetachedAcquisition acquisition =
+                new DetachedAcquisition(this, runtime, request, nonce, attempt.isPresent(), options.requestTimeout());
+        CompletableFuture<Optional<LockGrant>> external = new CompletableFuture<>();
+        external.whenComplete((grant, failure) -> acquisition.cancel());
+        acquisition.result().whenComplete((grant, failure) -> runtime.callbacks()
+                .execute(() -> {
+                    boolean taken = failure == null
+                            ? external.complete(grant)
+                            : external.completeExceptionally(Failures.unwrap(failure));
+                    if (!taken) {
+                        acquisition.giveBack();
+                    }
+                }));
+        acquisition.begin();
+        return external;
+    }
+
+    /** Why a text can't tell the attempts of two clients apart. */
+    private static Optional<String> problem(String attempt) {
+        return attempt.isEmpty()
+                ? Optional.of("the text of the attempt is empty, and other clients could send the same;"
+                        + " take a text of your own, such as a UUID")
+                : UnicodeText.problem("the attempt", attempt);
+    }
+
+    /** See {@link StateClient#renewLockAsync}. */
+    public CompletableFuture<Optional<LockGrant>> renew(LockId id) {
+        return id.holder() == HOLDER
+                ? renew(id, MAX_TRIES)
+                : failedFuture(new InvalidRequestException("renew lock '" + id.name() + "' was refused: lease " + id
+                        + " belongs to a session, which renews it itself"));
+    }
+
+    private CompletableFuture<Optional<LockGrant>> renew(LockId id, int tries) {
+        String what = "renew lock '" + id.name() + "'";
+        // Before the reads: two renewals that read the same index get the same number, and then the result of the
+        // first.
+        long sentNanos = runtime.nanoTime();
+        GetSession session = GetSession.newBuilder().setSession(id.session()).build();
+        GetLock lock = GetLock.newBuilder().setName(id.name()).build();
+        return read(ReadConsistency.LINEARIZABLE, 0, query -> query.setGetSession(session), what)
+                .thenCompose(first -> {
+                    SessionState state = first.answer().getSessionState();
+                    if (!state.getOpen()) {
+                        return completedFuture(Optional.empty());
+                    }
+                    // Only the session of such a lock may get a command with such a number. Others count from 1.
+                    return read(ReadConsistency.SESSION, first.index(), query -> query.setGetLock(lock), what)
+                            .thenCompose(second -> isHeld(id, second.answer(), what)
+                                    ? renew(id, Duration.ofMillis(state.getTtlMillis()), second, sentNanos, tries)
+                                    : completedFuture(Optional.empty()));
+                });
+    }
+
+    private static boolean isHeld(LockId id, Answer answer, String what) {
+        return LockWire.info(id.name(), answer.getLockState(), what).holders().stream()
+                .anyMatch(holder -> holder.id().equals(id));
+    }
+
+    private CompletableFuture<Optional<LockGrant>> renew(
+            LockId id, Duration ttl, Read seen, long sentNanos, int tries) {
+        String what = "renew lock '" + id.name() + "'";
+        RenewLock command = RenewLock.newBuilder()
+                .setName(id.name())
+                .setHolder(HOLDER)
+                .setToken(id.token())
+                .setTtlMillis(Durations.toMillis(ttl))
+                .build();
+        return send(
+                        id.session(),
+                        seen.index() + 1,
+                        seen.index(),
+                        Operation.upkeep(what, builder -> builder.setRenewLock(command)))
+                .thenCompose(outcome -> {
+                    Result result = outcome.result();
+                    if (wasOvertaken(result) && tries > 1) {
+                        return renew(id, tries - 1);
+                    }
+                    if (result.hasLockGranted()) {
+                        return completedFuture(Optional.of(new LockGrant(id, ttl, sentNanos)));
+                    }
+                    return result.hasNotHolder() || hasExpired(result)
+                            ? completedFuture(Optional.empty())
+                            : failedFuture(refusal(what, result));
+                });
+    }
+
+    /** Releases a lock, whichever client holds it. */
+    @SuppressWarnings("CollectionUndefinedEquality")
+    public CompletableFuture<Boolean> release(LockId id) {
+        CompletableFuture<Boolean> release = beginRelease(id);
+        releases.add(release);
+        return release.whenComplete((released, failure) -> releases.remove(release));
+    }
+
+    /** Completed normally when the releases are over that are under way now. They belong to no session whose end would free the locks. */
+    public CompletableFuture<Void> released() {
+        return CompletableFuture.allOf(releases.toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null);
+    }
+
+    private CompletableFuture<Boolean> beginRelease(LockId id) {
+        if (id.holder() != HOLDER) {
+            return releaseOfOther(id);
+        }
+        return release(
+                        id,
+                        id.session(),
+                        RELEASES | ByteBuffer.wrap(runtime.nonce(Long.BYTES)).getLong() >>> 2,
+                        0)
+                // The session of another user takes no command of this one.
+                .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof AccessDeniedException
+                        ? releaseOfOther(id)
+                        : failedFuture(failure));
+    }
+
+    private CompletableFuture<Boolean> releaseOfOther(LockId id) {
+        return open(SHORT_TTL, ByteString.copyFrom(runtime.nonce(NONCE_BYTES)))
+                .thenCompose(own -> release(id, own.id(), own.index() + 1, own.index()));
+    }
+
+    /** Releases a lock by a session that is then no longer needed. An older cluster needs another command to end it. */
+    private CompletableFuture<Boolean> release(LockId id, long session, long number, long acknowledged) {
+        String what = "release lock '" + id.name() + "'";
+        ReleaseLock.Builder command = ReleaseLock.newBuilder()
+                .setName(id.name())
+                .setOwnerSession(id.session())
+                .setHolder(id.holder())
+                .setToken(id.token());
+        Function<Boolean, CompletableFuture<Outcome>> release = endsSession -> send(
+                session,
+                number,
+                acknowledged,
+                Operation.upkeep(what, builder -> builder.setReleaseLock(command.setEndsSession(endsSession))));
+        return release.apply(true)
+                .exceptionallyCompose(failure -> isTooNew(failure)
+                        ? release.apply(false).thenApply(outcome -> {
+                            if (outcome.result().hasLockReleased() || session != id.session()) {
+                                CompletableFuture<?> unused = close(session);
+                            }
+                            return outcome;
+                        })
+                        : failedFuture(failure))
+                .thenApply(outcome -> {
+                    boolean isReleased = outcome.result().hasLockReleased();
+                    if (!isReleased && !outcome.result().hasNotHolder() && !hasExpired(outcome.result())) {
+                        throw refusal(what, outcome.result());
+                    }
+                    return isReleased;
+                });
+    }
+
+    /** See {@link StateClient#registerServiceAsync}. */
+    public CompletableFuture<Long> register(ServiceInstance instance, Duration ttl) {
+        String what = "register service '" + instance.name() + "/" + instance.id() + "'";
+        io.balsa.statemachine.proto.ServiceInstance wanted = Wire.toProto(instance);
+        Operation operation = new Operation(
+                what,
+                builder ->
+                        builder.setRegisterService(RegisterService.newBuilder().setInstance(wanted)));
+        Optional<InvalidRequestException> refusal = operation.refusal();
+        return refusal.isPresent() ? failedFuture(refusal.get()) : register(operation, wanted, ttl, MAX_TRIES);
+    }
+
+    /** Opens the session of the instance or renews it. Then it registers the instance, unless the session has done so before. */
+    private CompletableFuture<Long> register(
+            Operation operation, io.balsa.statemachine.proto.ServiceInstance wanted, Duration ttl, int tries) {
+        return open(ttl, nonceOf("service", wanted.getName(), millis(ttl), wanted.getId()))
+                .thenCompose(opened -> registration(wanted, opened, operation.what())
+                        .thenCompose(known -> known.isPresent()
+                                ? completedFuture(known.get())
+                                : register(operation, wanted, ttl, opened, tries)));
+    }
+
+    private CompletableFuture<Long> register(
+            Operation operation,
+            io.balsa.statemachine.proto.ServiceInstance wanted,
+            Duration ttl,
+            SessionOpener.Opened opened,
+            int tries) {
+        return send(opened.id(), opened.index() + 1, opened.index(), operation).thenCompose(outcome -> {
+            Result result = outcome.result();
+            if ((wasOvertaken(result) || hasExpired(result)) && tries > 1) {
+                return register(operation, wanted, ttl, tries - 1);
+            }
+            return result.hasServiceRegistered()
+                    ? completedFuture(result.getServiceRegistered().getRegistrationIndex())
+                    : failedFuture(refusal(operation.what(), result));
+        });
+    }
+
+    /** The registration of the instance. Empty if this session has not registered it, or has done so with other properties. */
+    private CompletableFuture<Optional<Long>> registration(
+            io.balsa.statemachine.proto.ServiceInstance wanted, SessionOpener.Opened opened, String what) {
+        if (isNew(opened)) {
+            return completedFuture(Optional.empty());
+        }
+        ListServices list = ListServices.newBuilder()
+                .setName(wanted.getName())
+                .setOnlyId(wanted.getId())
+                .setInParts(true)
+                .build();
+        return read(ReadConsistency.SESSION, opened.index(), query -> query.setListServices(list), what)
+                .thenApply(read -> read.answer().getServiceList().getServicesList().stream()
+                        .filter(registered -> registered.getSession() == opened.id()
+                                && registered.getInstance().equals(wanted))
+                        .map(io.balsa.statemachine.proto.RegisteredService::getRegistrationIndex)
+                        .findFirst());
+    }
+
+    // ---- for acquisitions ------------------------------------------------------------------------------------------
+
+    /** Opens a session, or renews the open one with the same nonce. */
+    public CompletableFuture<SessionOpener.Opened> open(Duration ttl, ByteString nonce) {
+        return opener(ttl).open(nonce);
+    }
+
+    private SessionOpener opener(Duration ttl) {
+        SessionOptions ofLease = SessionOptions.builder()
+                .ttl(ttl)
+                .requestTimeout(options.requestTimeout())
+                .clientName(shownName)
+                .build();
+        return new SessionOpener(client, ofLease, runtime, options.requestTimeout());
+    }
+
+    /** Whether no other request has used this session before. */
+    public static boolean isNew(SessionOpener.Opened opened) {
+        return opened.id() == opened.index();
+    }
+
+    /** Asks for the lock. A session does this once: a repetition gets the first result. */
+    public CompletableFuture<Outcome> ask(long session, LockRequest request, long waitMillis) {
+        return send(session, ACQUIRE, 0, asking(request, waitMillis));
+    }
+
+    /**
+     * Opens a session and asks for the lock there, with one log entry.
+     *
+     * @return that the session was open before, perhaps by this request, whose answer was lost; or else the answer to the request for the lock.
+     *     Empty if a member of the cluster does not know such a command yet
+     */
+    public CompletableFuture<Optional<Outcome>> askInNewSession(
+            LockRequest request, ByteString nonce, long waitMillis) {
+        Operation asking = asking(request, waitMillis);
+        OpenSession session = opener(request.ttl()).request(nonce);
+        Operation both =
+                new Operation(asking.what(), builder -> asking.fill().accept(builder.setInNewSession(session)));
+        return send(0, ACQUIRE, 0, both)
+                .thenApply(Optional::of)
+                .exceptionallyCompose(
+                        failure -> isTooNew(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
+    }
+
+    private static Operation asking(LockRequest request, long waitMillis) {
+        return new Operation(
+                "acquire lock '" + request.name() + "'",
+                builder -> builder.setAcquireLock(LockWire.acquire(request, HOLDER, waitMillis)));
+    }
+
+    /** Whether the leader refused a command before it was in the log, because a member of the cluster may not know its format. */
+    private static boolean isTooNew(Throwable failure) {
+        return Failures.unwrap(failure) instanceof InvalidRequestException;
+    }
+
+    /** Waits until a session no longer waits for a lock; empty if that takes longer than the timeout. */
+    public CompletableFuture<Optional<Answer>> await(String name, long session, long index, Duration timeout) {
+        String what = "acquire lock '" + name + "'";
+        AwaitLock query = AwaitLock.newBuilder()
+                .setName(name)
+                .setSession(session)
+                .setHolder(HOLDER)
+                .build();
+        return client.await(
+                        ReadConsistency.LINEARIZABLE,
+                        index,
+                        Wire.query(builder -> builder.setAwaitLock(query)),
+                        timeout)
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        throw Failures.ofRead(what, failure);
+                    }
+                    return answer.map(there -> checked(what, Wire.answer(there.answer(), what)));
+                });
+    }
+
+    /** Ends a session, and does not wait for that. If the request is lost, the session ends by its TTL. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public CompletableFuture<?> close(long session) {
+        return send(
+                        session,
+                        CLOSE,
+                        0,
+                        Operation.upkeep(
+                                "close session " + session,
+                                builder -> builder.setCloseSession(CloseSession.getDefaultInstance())))
+                .handle((outcome, failure) -> null);
+    }
+
+    // ---- requests --------------------------------------------------------------------------------------------------
+
+    private CompletableFuture<Outcome> send(long session, long number, long acknowledged, Operation operation) {
+        Command.Builder command =
+                Command.newBuilder().setSession(session).setSequence(number).setAcknowledged(acknowledged);
+        operation.fill().accept(command);
+        byte[] bytes =
+                command.setVersion(FormatVersions.neededBy(command)).build().toByteArray();
+        long sentNanos = runtime.nanoTime();
+        CompletableFuture<ClientResponse.Applied> sent = operation.isUpkeep()
+                ? client.proposeUpkeep(bytes, options.requestTimeout())
+                : client.propose(bytes, options.requestTimeout(), true);
+        return sent.handle((applied, failure) -> {
+            if (failure != null) {
+                throw Failures.ofCommand(operation.what(), failure);
+            }
+            return new Outcome(applied.index(), Wire.result(applied.result(), operation.what()), sentNanos, session);
+        });
+    }
+
+    private CompletableFuture<Read> read(
+            ReadConsistency consistency, long minIndex, Consumer<Query.Builder> query, String what) {
+        return client.read(consistency, minIndex, Wire.query(query), options.requestTimeout())
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        throw Failures.ofRead(what, failure);
+                    }
+                    return new Read(answer.appliedIndex(), checked(what, Wire.answer(answer.answer(), what)));
+                });
+    }
+
+    private static Answer checked(String what, Answer answer) {
+        if (answer.hasError()) {
+            throw Failures.ofRefusal(what, answer.getError());
+        }
+        return answer;
+    }
+
+    public static boolean hasExpired(Result result) {
+        return result.getError().getCode() == Error.Code.SESSION_EXPIRED;
+    }
+
+    private static boolean wasOvertaken(Result result) {
+        return result.getError().getCode() == Error.Code.ALREADY_ACKNOWLEDGED;
+    }
+
+    public static RuntimeException refusal(String what, Result result) {
+        if (wasOvertaken(result)) {
+            return new NotAppliedException(what + " was not applied: other requests for it came in between; try again");
+        }
+        return result.hasError()
+                ? Failures.ofRefusal(what, result.getError())
+                : Wire.unexpected(what, result.getOutcomeCase());
+    }
+
+    private static String millis(Duration ttl) {
+        return Long.toString(Durations.toMillis(ttl));
+    }
+
+    /** Equal for equal texts, so that every server finds the same session. Different for all others. */
+    private ByteString nonceOf(String... texts) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(options.clientName().getBytes(StandardCharsets.UTF_8));
+            for (String text : texts) {
+                digest.update((byte) 0);
+                // A zero byte within a text must not count as the end of the text.
+                String escaped = text.replace("\1", "\1\2").replace("\0", "\1\1");
+                digest.update(escaped.getBytes(StandardCharsets.UTF_8));
+            }
+            return ByteString.copyFrom(digest.digest(), 0, NONCE_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.balsa.statemachine.client.features;
+
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.Compacted;
+import io.balsa.statemachine.proto.KeyList;
+import io.balsa.statemachine.proto.ListKeys;
+import io.balsa.statemachine.session.CompactedException;
+import io.balsa.statemachine.session.KeyInfo;
+import io.balsa.statemachine.session.KeyPage;
+import io.balsa.statemachine.session.KeyRange;
+import io.balsa.statemachine.session.UnicodeText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Lists or counts keys page by page, at one revision. An answer of a server has room for one page.
+ *
+ * <p>The first page decides the revision, unless the caller names one. If so much is written meanwhile that the servers no longer have it, the
+ * list begins again.
+ */
+public final class KeyPages {
+    /** A list that begins again more often would perhaps never end. */
+    private static final int MAX_BEGINNINGS = 10;
+
+    private final Engine engine;
+    private final KeyRange range;
+    private final ReadConsistency consistency;
+    private final List<KeyInfo> keys = new ArrayList<>();
+    private boolean onlyCounts;
+    private long counted;
+    private KeyRange rest;
+    private int beginnings = 1;
+    private boolean isAtOneRevision = true;
+
+    public KeyPages(Engine engine, KeyRange range, ReadConsistency consistency) {
+        this.engine = engine;
+        this.range = range;
+        this.consistency = consistency;
+        this.rest = range;
+    }
+
+    /** For {@link #count}. */
+    static KeyPages counting(Engine engine, KeyRange range, ReadConsistency consistency) {
+        KeyPages pages = new KeyPages(engine, range.withoutValues().first(Integer.MAX_VALUE), consistency);
+        // A server counts all keys with the prefix.
+        pages.onlyCounts = !range.isOnlyOneKey();
+        return pages;
+    }
+
+    /** Reads all pages. Each has the request timeout for itself, so the caller waits as long as there is progress. */
+    List<KeyInfo> await() {
+        boolean isThrough = false;
+        while (!isThrough) {
+            isThrough = Failures.await(next(), engine.options().requestTimeout(), what());
+        }
+        return keys;
+    }
+
+    public CompletableFuture<List<KeyInfo>> all() {
+        CompletableFuture<Boolean> page = next();
+        // A server in this process answers at once. Without this loop, each page would take further room on the stack.
+        while (page.isDone() && !page.isCompletedExceptionally() && !page.join()) {
+            page = next();
+        }
+        return page.thenCompose(isThrough -> isThrough ? CompletableFuture.completedFuture(keys) : all());
+    }
+
+    /** The revision of the whole list. 0 if a server of an older version has answered a part of it. */
+    public long revision() {
+        return isAtOneRevision ? rest.revision() : 0;
+    }
+
+    /** The number of keys. */
+    long count() {
+        return counted + keys.size();
+    }
+
+    private String what() {
+        return (onlyCounts ? "count " : "list ") + range;
+    }
+
+    /** @return whether this was the last page */
+    private CompletableFuture<Boolean> next() {
+        // Only the first page says how old the list may be. The others need a server that has its revision.
+        ReadConsistency needed =
+                consistency == ReadConsistency.LOCAL && rest.revision() != 0 ? ReadConsistency.SESSION : consistency;
+        ListKeys query = query(rest).setOnlyCount(onlyCounts).build();
+        return ask(engine, query, needed, what()).handle((list, failure) -> {
+            if (failure == null) {
+                return take(list);
+            }
+            if (Failures.unwrap(failure) instanceof CompactedException
+                    && range.revision() == 0
+                    && beginnings < MAX_BEGINNINGS) {
+                beginnings++;
+                beginAgain();
+                return false;
+            }
+            throw new CompletionException(Failures.unwrap(failure));
+        });
+    }
+
+    private void beginAgain() {
+        keys.clear();
+        counted = 0;
+        rest = range;
+        isAtOneRevision = true;
+    }
+
+    private boolean take(KeyList list) {
+        if (range.revision() != 0) {
+            requireRevision(what(), list.getShownRevision());
+        }
+        if (onlyCounts && list.getShownRevision() == 0) {
+            // A server of an older version has answered with the keys themselves.
+            onlyCounts = false;
+            beginAgain();
+            return false;
+        }
+        boolean isFirst = rest.afterKey().equals(range.afterKey());
+        isAtOneRevision &= isFirst || list.getShownRevision() == rest.revision();
+        if (isFirst) {
+            rest = rest.atRevision(list.getShownRevision());
+        }
+        if (onlyCounts) {
+            counted += list.getCount();
+        } else {
+            keys.addAll(keysOf(list, range));
+        }
+        if (!hasMore(list, range) || keys.size() >= range.limit()) {
+            return true;
+        }
+        rest = rest.after(lastKey(list)).first(range.limit() - keys.size());
+        return false;
+    }
+
+    /** Reads one page. It has at least one key, unless there is none left. */
+    static CompletableFuture<KeyPage> page(Engine engine, KeyRange range, ReadConsistency consistency) {
+        return ask(engine, query(range).build(), consistency, "list " + range).thenCompose(list -> {
+            List<KeyInfo> keys = keysOf(list, range);
+            boolean more = hasMore(list, range);
+            return keys.isEmpty() && more
+                    ? page(engine, range.after(lastKey(list)), consistency)
+                    : CompletableFuture.completedFuture(new KeyPage(keys, list.getShownRevision(), more));
+        });
+    }
+
+    private static ListKeys.Builder query(KeyRange range) {
+        return ListKeys.newBuilder()
+                .setPrefix(range.prefix())
+                .setFromKey(range.fromKey())
+                .setBeforeKey(range.beforeKey())
+                .setAfterKey(range.afterKey())
+                .setLimit(range.isOnlyOneKey() ? 1 : range.limit())
+                .setValueBytes(range.valueBytes())
+                .setAtRevision(range.revision());
+    }
+
+    private static CompletableFuture<KeyList> ask(
+            Engine engine, ListKeys query, ReadConsistency consistency, String what) {
+        return engine.read(consistency, builder -> builder.setListKeys(query), what)
+                .thenApply(answer -> {
+                    if (answer.hasCompacted()) {
+                        throw compacted(what, answer.getCompacted());
+                    }
+                    if (!answer.hasKeyList()) {
+                        throw Wire.unexpected(what, answer.getAnswerCase());
+                    }
+                    return answer.getKeyList();
+                });
+    }
+
+    /** A server of an older version looks only at what the keys begin with, and at the key to go on after. */
+    private static List<KeyInfo> keysOf(KeyList list, KeyRange range) {
+        return list.getKeysList().stream()
+                .filter(key -> range.contains(key.getKey()))
+                .map(Wire::keyInfo)
+                .toList();
+    }
+
+    private static boolean hasMore(KeyList list, KeyRange range) {
+        return list.getMore() && list.getKeysCount() > 0 && !endsBefore(range, lastKey(list));
+    }
+
+    /** Whether no key after this one, which begins with the prefix, can belong to the range. */
+    private static boolean endsBefore(KeyRange range, String key) {
+        return range.isOnlyOneKey()
+                || (!range.beforeKey().isEmpty() && UnicodeText.compare(key, range.beforeKey()) >= 0);
+    }
+
+    private static String lastKey(KeyList list) {
+        return list.getKeys(list.getKeysCount() - 1).getKey();
+    }
+
+    static CompactedException compacted(String what, Compacted answer) {
+        return new CompactedException(
+                what + " was refused: the cluster no longer has this revision; its history begins at "
+                        + answer.getFirstAvailableIndex() + "; read the present state");
+    }
+
+    /**
+     * Requires that a server has looked at the revision that the caller asks for.
+     *
+     * @param shown the revision of the answer
+     */
+    static void requireRevision(String what, long shown) {
+        if (shown == 0) {
+            throw new NotAppliedException(
+                    what + " was refused: the server has an older version than this client, and does"
+                            + " not know earlier revisions; update the servers of the cluster");
+        }
+    }
+}

@@ -1,0 +1,370 @@
+package io.balsa.statemachine.client.features;
+
+import io.balsa.statemachine.client.engine.ClusterSession;
+import io.balsa.statemachine.client.engine.Operation;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.RegisterService;
+import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.statemachine.session.ServiceList;
+import io.balsa.statemachine.session.SessionExpiredException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The service instances that an application has registered. After a lost session they are registered again in the next one.
+ * An instance that another client has registered meanwhile stays with that client until its session ends. An instance that another client has
+ * deregistered stays removed until the application registers it anew. Thread-safe.
+ */
+// The failure of a continuation reaches the future that it completes.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class LastingRegistrations {
+    private static final Logger LOG = LoggerFactory.getLogger(LastingRegistrations.class);
+
+    private record Key(String name, String id) {
+        static Key of(ServiceInstance instance) {
+            return new Key(instance.name(), instance.id());
+        }
+    }
+
+    /**
+     * One registration, from its first call until it is deregistered. Another registration of the same instance updates it.
+     * A registration after a deregistration is a new object, so that a late answer can't restore the old one.
+     */
+    private static final class Entry {
+        private final Key key;
+        private int underWay;
+        /** The number of registrations and updates that the application has begun. */
+        private int begun;
+        /** Whether the present session does not have it yet. */
+        private boolean isMissing;
+
+        private ServiceInstance confirmed;
+        private long confirmedIndex;
+        /** The index that the application got. The index at the cluster changes with each session. */
+        private long toldIndex;
+
+        Entry(Key key) {
+            this.key = key;
+        }
+    }
+
+    /** No registration has this index, since the entry that opened its session has a lower one. */
+    static final long NOT_REGISTERED = 1;
+
+    private static final long FIRST_PAUSE_MILLIS = 500;
+    private static final long LONGEST_PAUSE_MILLIS = 30_000;
+    /** Longest pause while another client has the instance. The command also serves as a keep-alive. */
+    private static final long LONGEST_PAUSE_WHILE_TAKEN_MILLIS = 5_000;
+
+    private final Function<String, CompletableFuture<ServiceList>> list;
+    private final BiFunction<ServiceInstance, Long, CompletableFuture<Boolean>> isRemoved;
+    private final ObjLongConsumer<ServiceInstance> onTaken;
+    private final Map<Key, Entry> entries = new LinkedHashMap<>();
+
+    /**
+     * Begins without registrations.
+     *
+     * @param list lists the instances of a service
+     * @param isRemoved see {@link Deregistrations#isRemoved}
+     * @param onTaken called once for an instance that another session keeps; must not block
+     */
+    public LastingRegistrations(
+            Function<String, CompletableFuture<ServiceList>> list,
+            BiFunction<ServiceInstance, Long, CompletableFuture<Boolean>> isRemoved,
+            ObjLongConsumer<ServiceInstance> onTaken) {
+        this.list = list;
+        this.isRemoved = isRemoved;
+        this.onTaken = onTaken;
+    }
+
+    /** A registration that is under way. */
+    interface Attempt {
+        /** The cluster has registered it with this index. */
+        void confirmed(long index);
+
+        /** It failed. It may have had its effect. */
+        void failed();
+    }
+
+    /** Begins to register or update an instance. */
+    synchronized Attempt begin(ServiceInstance instance) {
+        Entry entry = entries.computeIfAbsent(Key.of(instance), Entry::new);
+        entry.underWay++;
+        entry.begun++;
+        return new Attempt() {
+            @Override
+            public void confirmed(long index) {
+                ended(entry, instance, index);
+            }
+
+            @Override
+            public void failed() {
+                ended(entry, null, 0);
+            }
+        };
+    }
+
+    private synchronized void ended(Entry entry, ServiceInstance instance, long index) {
+        entry.underWay--;
+        // Answers may arrive in another order: the later log entry counts.
+        if (index > entry.confirmedIndex) {
+            entry.confirmed = instance;
+            entry.confirmedIndex = index;
+            entry.toldIndex = index;
+            entry.isMissing = false;
+        }
+        if (entry.confirmed == null && entry.underWay == 0) {
+            entries.remove(entry.key, entry);
+        }
+    }
+
+    /** Whether an instance is registered, or is being registered. */
+    synchronized boolean contains(ServiceInstance instance) {
+        return entries.containsKey(Key.of(instance));
+    }
+
+    /** The index of this client's last registration of an instance; {@link #NOT_REGISTERED} if it could not be restored yet. */
+    synchronized long indexOf(ServiceInstance instance) {
+        Entry entry = entries.get(Key.of(instance));
+        return entry == null ? NOT_REGISTERED : entry.confirmedIndex;
+    }
+
+    /** Forgets an instance before it is deregistered, so that it is not registered again, even if the deregistration fails. */
+    synchronized void remove(String name, String id) {
+        entries.remove(new Key(name, id));
+    }
+
+    /**
+     * Forgets an instance before it is deregistered, if its registration has the given index.
+     *
+     * @param toldIndex the index that the application got
+     * @return the present index at the cluster, which changes with each session
+     */
+    synchronized LongSupplier remove(String name, String id, long toldIndex) {
+        Entry entry = entries.get(new Key(name, id));
+        if (entry == null || entry.confirmed == null || entry.toldIndex != toldIndex) {
+            return () -> toldIndex;
+        }
+        entries.remove(entry.key);
+        return () -> confirmedIndexOf(entry);
+    }
+
+    /**
+     * Registers all instances in a new session. If the cluster is full or at a limit, this is repeated in the background
+     * while the session lives.
+     *
+     * @param earlier lost sessions of this client that may still exist at the cluster
+     * @return completed when the cluster has answered once for each instance; exceptionally if the session ends before
+     */
+    public CompletableFuture<?> restore(ClusterSession session, Set<Long> earlier) {
+        Set<Long> ownSessions = new TreeSet<>(earlier);
+        ownSessions.add(session.id());
+        List<Restoration> restorations = missing().stream()
+                .map(entry -> new Restoration(session, ownSessions, entry.key))
+                .toList();
+        restorations.forEach(Restoration::begin);
+        return CompletableFuture.allOf(
+                restorations.stream().map(restoration -> restoration.answered).toArray(CompletableFuture[]::new));
+    }
+
+    private synchronized List<Entry> missing() {
+        List<Entry> missing = entries.values().stream()
+                .filter(entry -> entry.confirmed != null)
+                .toList();
+        missing.forEach(entry -> entry.isMissing = true);
+        return missing;
+    }
+
+    /** Registers one instance in a new session. The application gets the session after the first answer. */
+    private final class Restoration {
+        private final ClusterSession session;
+        private final Set<Long> ownSessions;
+        private final Key key;
+        /** Completed by the first answer. */
+        private final CompletableFuture<Void> answered = new CompletableFuture<>();
+
+        private long pauseMillis = FIRST_PAUSE_MILLIS;
+        /** Whether the application registered the instance at the same time, so that the order at the cluster is unknown. */
+        private boolean hasCrossed;
+        /** The other session that has the instance and was reported last; 0 if none was. */
+        private long takenBy;
+
+        Restoration(ClusterSession session, Set<Long> ownSessions, Key key) {
+            this.session = session;
+            this.ownSessions = ownSessions;
+            this.key = key;
+        }
+
+        void begin() {
+            Entry entry;
+            ServiceInstance instance;
+            long index;
+            synchronized (LastingRegistrations.this) {
+                entry = entries.get(key);
+                instance = entry == null ? null : entry.confirmed;
+                index = entry == null ? NOT_REGISTERED : entry.confirmedIndex;
+            }
+            if (instance == null || index == NOT_REGISTERED) {
+                attempt();
+                return;
+            }
+            isRemoved.apply(instance, index).thenAccept(removed -> {
+                if (removed) {
+                    removed(entry);
+                }
+                attempt();
+            });
+        }
+
+        /** Forgets the registration. One that the application has begun meanwhile counts. */
+        private void removed(Entry entry) {
+            LOG.warn(
+                    "service '{}/{}' was deregistered by another client; it stays removed until this application registers it again",
+                    key.name(),
+                    key.id());
+            synchronized (LastingRegistrations.this) {
+                entry.confirmed = null;
+                entry.isMissing = false;
+                if (entry.underWay == 0) {
+                    entries.remove(key, entry);
+                }
+            }
+        }
+
+        void attempt() {
+            Entry entry;
+            ServiceInstance instance;
+            int begun;
+            synchronized (LastingRegistrations.this) {
+                entry = entries.get(key);
+                if (session.isOver() || entry == null || !(entry.isMissing || hasCrossed)) {
+                    answered.complete(null);
+                    return;
+                }
+                instance = entry.confirmed;
+                begun = entry.begun;
+                if (answered.isDone() && entry.underWay > 0) {
+                    instance = null;
+                }
+            }
+            if (instance == null) {
+                // The application is registering it.
+                again(LONGEST_PAUSE_MILLIS);
+                return;
+            }
+            ServiceInstance wanted = instance;
+            ServiceClaim.claim(wanted, () -> ownSessions, session.commands()::settleInAnyCase, list)
+                    .whenComplete((claim, failure) -> {
+                        Throwable cause = Failures.unwrap(failure);
+                        if (failure == null && claim.isTaken()) {
+                            taken(entry, wanted, claim.takenBy());
+                        } else if (failure == null) {
+                            registered(entry, begun, claim.registrationIndex());
+                        } else if (cause instanceof SessionExpiredException || session.isOver()) {
+                            answered.completeExceptionally(cause);
+                        } else {
+                            refused(entry, cause);
+                        }
+                    });
+        }
+
+        private void taken(Entry entry, ServiceInstance instance, long by) {
+            boolean isMissing;
+            synchronized (LastingRegistrations.this) {
+                isMissing = entry.isMissing;
+                if (isMissing) {
+                    entry.confirmedIndex = NOT_REGISTERED;
+                }
+            }
+            if (isMissing && by != takenBy) {
+                takenBy = by;
+                LOG.warn(
+                        "session {} can't register service '{}/{}' again yet: session {} has registered the same instance;"
+                                + " give the instances of each process their own ids",
+                        session.id(),
+                        key.name(),
+                        key.id(),
+                        by);
+                onTaken.accept(instance, by);
+            }
+            // If it is not missing, another client has registered it after the application did so in this session.
+            hasCrossed = false;
+            again(LONGEST_PAUSE_WHILE_TAKEN_MILLIS);
+            answered.complete(null);
+        }
+
+        private void registered(Entry entry, int begun, long index) {
+            boolean isWanted;
+            synchronized (LastingRegistrations.this) {
+                Entry present = entries.get(key);
+                isWanted = present != null;
+                hasCrossed = answered.isDone() && isWanted && (present != entry || entry.begun != begun);
+                if (!hasCrossed) {
+                    // Not the larger index: a cluster that was set up again begins with small indexes.
+                    entry.confirmedIndex = index;
+                    entry.isMissing = false;
+                }
+            }
+            if (hasCrossed) {
+                again(LONGEST_PAUSE_MILLIS);
+            } else if (answered.isDone() && !isWanted) {
+                // It was deregistered meanwhile, perhaps before this registration was applied.
+                session.commands().insist(SessionServices.deregisterOperation(key.name(), key.id(), () -> index));
+            }
+            answered.complete(null);
+        }
+
+        private void refused(Entry entry, Throwable failure) {
+            boolean isFinal = failure instanceof InvalidRequestException;
+            if (!answered.isDone() || isFinal) {
+                LOG.error(
+                        "service '{}/{}' is not registered in session {}{}: {}",
+                        key.name(),
+                        key.id(),
+                        session.id(),
+                        isFinal ? "" : " yet, and this is tried again",
+                        failure.getMessage());
+            }
+            synchronized (LastingRegistrations.this) {
+                if (entry.isMissing) {
+                    entry.confirmedIndex = NOT_REGISTERED;
+                }
+            }
+            if (!isFinal) {
+                again(LONGEST_PAUSE_MILLIS);
+            }
+            answered.complete(null);
+        }
+
+        private void again(long longestPauseMillis) {
+            session.commands().later(pauseMillis, this::attempt);
+            pauseMillis = Math.min(longestPauseMillis, 2 * pauseMillis);
+        }
+    }
+
+    private synchronized long confirmedIndexOf(Entry entry) {
+        return entry.confirmedIndex;
+    }
+
+    /** The command that registers an instance. */
+    static Operation operation(ServiceInstance instance) {
+        RegisterService command =
+                RegisterService.newBuilder().setInstance(Wire.toProto(instance)).build();
+        return new Operation(
+                "register service '" + instance.name() + "/" + instance.id() + "'",
+                builder -> builder.setRegisterService(command),
+                command.getSerializedSize());
+    }
+}

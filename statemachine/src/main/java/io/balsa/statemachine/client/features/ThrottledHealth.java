@@ -1,0 +1,100 @@
+package io.balsa.statemachine.client.features;
+
+import io.balsa.raft.client.Durations;
+import io.balsa.statemachine.client.engine.Dependents;
+import io.balsa.statemachine.session.ServiceHealth;
+import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.statemachine.session.SessionRuntime;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Writes the latest status of a service instance, at most once in each interval. */
+public final class ThrottledHealth implements ServiceHealth, Dependents.Dependent {
+    private final SessionRuntime runtime;
+    private final Function<ServiceInstance, CompletableFuture<?>> register;
+    private final Consumer<ThrottledHealth> onClose;
+    private final ServiceInstance instance;
+    private final long intervalNanos;
+
+    // Guarded by this.
+    private ServiceStatus written;
+    private ServiceStatus latest;
+    private long nextNanos;
+    private boolean isWaiting;
+    private boolean isClosed;
+
+    /**
+     * @param register writes an instance
+     * @param onClose called when this is closed
+     * @param instance the instance as it is registered
+     */
+    public ThrottledHealth(
+            SessionRuntime runtime,
+            Function<ServiceInstance, CompletableFuture<?>> register,
+            Consumer<ThrottledHealth> onClose,
+            ServiceInstance instance,
+            Duration interval) {
+        if (Durations.toMillis(interval) <= 0) {
+            throw new IllegalArgumentException("the interval must be at least 1 ms, not " + interval);
+        }
+        this.runtime = runtime;
+        this.register = register;
+        this.onClose = onClose;
+        this.instance = instance;
+        this.intervalNanos = Durations.toNanos(interval);
+        this.written = instance.status();
+        this.latest = written;
+        this.nextNanos = runtime.nanoTime();
+    }
+
+    @Override
+    public synchronized void report(ServiceStatus status) {
+        latest = Objects.requireNonNull(status, "status");
+        if (!isWaiting) {
+            writeWhenDue();
+        }
+    }
+
+    // wrote() gets the outcome, and cannot fail.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private synchronized void writeWhenDue() {
+        isWaiting = false;
+        if (isClosed || latest == written) {
+            return;
+        }
+        isWaiting = true;
+        long delayNanos = nextNanos - runtime.nanoTime();
+        if (delayNanos > 0) {
+            runtime.schedule(delayNanos, this::writeWhenDue);
+            return;
+        }
+        // The interval also follows a failure, so that an overloaded cluster does not get more requests.
+        nextNanos = runtime.nanoTime() + intervalNanos;
+        ServiceStatus writing = latest;
+        register.apply(instance.withStatus(writing)).whenComplete((index, failure) -> wrote(writing, failure == null));
+    }
+
+    private synchronized void wrote(ServiceStatus status, boolean isWritten) {
+        if (isWritten) {
+            written = status;
+        }
+        writeWhenDue();
+    }
+
+    @Override
+    public void sessionEnded() {
+        synchronized (this) {
+            isClosed = true;
+        }
+    }
+
+    @Override
+    public void close() {
+        sessionEnded();
+        onClose.accept(this);
+    }
+}

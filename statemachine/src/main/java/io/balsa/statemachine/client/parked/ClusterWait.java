@@ -1,0 +1,196 @@
+package io.balsa.statemachine.client.parked;
+
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.engine.Dependents;
+import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Query;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * One caller that waits for something at the cluster, up to a deadline.
+ *
+ * <p>The wait ends once: with an answer or a failure, when the caller cancels its future, or when the application closes the
+ * session. Subclasses say what is asked, and what is given back in the end.
+ *
+ * @param <T> the answer
+ */
+// The failure of a continuation reaches the future that it completes.
+@SuppressWarnings("FutureReturnValueIgnored")
+public abstract class ClusterWait<T> implements Dependents.Dependent {
+    /** The pause after a request that failed at once. In this time a server usually finds its leader. */
+    static final long RETRY_PAUSE_MILLIS = 50;
+
+    final Engine engine;
+    public final String what;
+    private final Executor callbacks;
+    private final long deadlineNanos;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    private volatile boolean isOver;
+    // Guarded by this.
+    private Runnable cancelTimeout = () -> {};
+    private Runnable cancelDeadline = () -> {};
+    private Runnable cancelRetry = () -> {};
+
+    /** @param callbacks completes the future of the caller */
+    ClusterWait(Engine engine, String what, Duration wait, Executor callbacks) {
+        this.engine = engine;
+        this.what = what;
+        this.callbacks = callbacks;
+        this.deadlineNanos = engine.runtime().nanoTime() + Durations.toNanos(wait);
+    }
+
+    /** Starts a wait. The caller may cancel the future to give up. */
+    public static <T> CompletableFuture<T> start(Supplier<ClusterWait<T>> wait) {
+        try {
+            return wait.get().start();
+        } catch (NotAppliedException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    private CompletableFuture<T> start() {
+        engine.waits().enter(what, result);
+        result.whenComplete((answer, failure) -> end());
+        engine.dependents().add(this);
+        begin();
+        return result;
+    }
+
+    /** Starts the wait, and blocks until it ends. An interrupt gives it up. */
+    public final T join() {
+        start();
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            throw Failures.rethrown(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            if (result.cancel(false)) {
+                throw Wire.withCause(interrupted(), e);
+            }
+            // The answer has just come.
+            return Failures.awaitInAnyCase(result, Duration.ZERO, what);
+        }
+    }
+
+    /** The failure for a caller whose thread was interrupted. */
+    RequestException interrupted() {
+        return new NotAppliedException(what + " was given up: the calling thread was interrupted");
+    }
+
+    /** Sends the first request. */
+    abstract void begin();
+
+    /** Called at the end, perhaps several times. Gives back what the cluster stores for this wait. */
+    void ended() {}
+
+    final boolean isOver() {
+        return isOver;
+    }
+
+    final void answer(T answer) {
+        answer(answer, () -> {});
+    }
+
+    /** @param rejected called if the caller has given up, and does not get the answer */
+    final void answer(T answer, Runnable rejected) {
+        if (!end()) {
+            rejected.run();
+            return;
+        }
+        callbacks.execute(() -> {
+            if (!result.complete(answer)) {
+                rejected.run();
+            }
+        });
+    }
+
+    final void fail(Throwable failure) {
+        RequestException cause =
+                failure instanceof RequestException request ? request : Failures.ofCommand(what, failure);
+        if (end()) {
+            callbacks.execute(() -> result.completeExceptionally(cause));
+        }
+    }
+
+    /** Ends the wait when the application closes the session. */
+    @Override
+    public final void sessionEnded() {
+        fail(engine.closed(what));
+    }
+
+    /** @return false if the wait was over before */
+    private boolean end() {
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = !isOver;
+            isOver = true;
+            cancelTimeout.run();
+            stopAsking();
+        }
+        engine.dependents().remove(this);
+        ended();
+        return isFirst;
+    }
+
+    /**
+     * Sends a query that a server answers when there is news. The question can be repeated, since the cluster keeps what it
+     * stores for this wait.
+     *
+     * @param again called if there is no news after the longest time, or if no server answers
+     */
+    final void await(
+            long minIndex, Consumer<Query.Builder> query, Duration longest, Runnable again, Consumer<Answer> answered) {
+        long sentNanos = engine.runtime().nanoTime();
+        // The leader knows the change first.
+        engine.await(ReadConsistency.LINEARIZABLE, minIndex, query, longest, what)
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        answer.ifPresentOrElse(answered, again);
+                        return;
+                    }
+                    long spentNanos = engine.runtime().nanoTime() - sentNanos;
+                    retryAfter(RETRY_PAUSE_MILLIS - TimeUnit.NANOSECONDS.toMillis(spentNanos), again);
+                });
+    }
+
+    final synchronized void timeoutAfter(long delayNanos, Runnable action) {
+        cancelTimeout = schedule(delayNanos, action);
+    }
+
+    final synchronized void atDeadline(Runnable action) {
+        cancelDeadline.run();
+        cancelDeadline = schedule(remainingNanos(), action);
+    }
+
+    final synchronized void retryAfter(long delayMillis, Runnable action) {
+        cancelRetry = schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), action);
+    }
+
+    /** Cancels what was to happen at the deadline, and the next retry. */
+    final synchronized void stopAsking() {
+        cancelDeadline.run();
+        cancelRetry.run();
+    }
+
+    private Runnable schedule(long delayNanos, Runnable action) {
+        return isOver ? () -> {} : engine.runtime().schedule(Math.max(0, delayNanos), action);
+    }
+
+    final long remainingNanos() {
+        return Math.max(0, deadlineNanos - engine.runtime().nanoTime());
+    }
+}

@@ -1,0 +1,229 @@
+package io.balsa.statemachine.client.parked;
+
+import io.balsa.raft.network.ClientCluster;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.features.KeyPages;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.KeyEvents;
+import io.balsa.statemachine.proto.WatchKeys;
+import io.balsa.statemachine.session.CompactedException;
+import io.balsa.statemachine.session.KeyChange;
+import io.balsa.statemachine.session.KeyChangeListener;
+import io.balsa.statemachine.session.KeyChanges;
+import io.balsa.statemachine.session.KeyInfo;
+import io.balsa.statemachine.session.KeyRange;
+import io.balsa.statemachine.session.KeyWatch;
+import io.balsa.statemachine.session.PacedListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Lists the keys of a range, calls the listener, and then reads the changes after the revision of the list.
+ *
+ * <p>Any server can answer, since the revision says exactly which changes are needed. So no change is missed or reported twice when a server
+ * fails. A server of an older version knows no changes. Then this reads the list again and again, and tells it when it differs.
+ */
+public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
+    private static final int MAX_EVENTS = 1000;
+
+    /** The pause between two lists of servers of an older version. */
+    private static final Duration LIST_PAUSE = Duration.ofSeconds(1);
+
+    /** Of a listener that takes each call. */
+    static final CompletableFuture<Void> HAS_ROOM = CompletableFuture.completedFuture(null);
+
+    private final KeyRange range;
+    private final KeyChangeListener listener;
+    private final Supplier<CompletableFuture<Void>> room;
+    /** The listener has got everything up to here. 0 if a list is needed. */
+    private volatile long revision;
+    /** Why the next list is needed. */
+    private KeyChanges.Kind reason = KeyChanges.Kind.FIRST_STATE;
+    /** The last list that the listener has got, if there was no change after it. */
+    private Optional<ListSummary> told = Optional.empty();
+
+    /** Whether a listener that reads its own lists polls a server of an older version. */
+    private boolean isPauseDue;
+
+    /**
+     * Each write has a higher revision than all before, and each deletion leaves fewer keys. So two lists with the same summary are equal.
+     *
+     * @param lastRevision the highest one of all keys
+     */
+    private record ListSummary(int keys, long lastRevision) {
+        static ListSummary of(List<KeyInfo> keys) {
+            return new ListSummary(
+                    keys.size(),
+                    keys.stream().mapToLong(KeyInfo::revision).max().orElse(0));
+        }
+    }
+
+    /** @param revision 0 if a server of an older version has answered */
+    private record Listed(List<KeyInfo> keys, long revision) {}
+
+    /**
+     * Creates a watch that has not begun.
+     *
+     * @param revision 0 to begin with a list
+     * @param room completed normally while the listener takes another call. If it fails, the watch ends
+     */
+    KeyChangesLoop(
+            Engine engine,
+            KeyRange range,
+            long revision,
+            KeyChangeListener listener,
+            Supplier<CompletableFuture<Void>> room) {
+        super(engine, range.prefix(), "watch " + range, listener);
+        if (range.limit() != Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "a watch has all keys of its range, not only the first " + range.limit());
+        }
+        this.range = range.withValues();
+        this.revision = revision;
+        this.listener = listener;
+        this.room = room;
+    }
+
+    /** @param afterRevision 0 to begin with a list */
+    public static KeyWatch start(Engine engine, KeyRange range, long afterRevision, KeyChangeListener listener) {
+        KeyChangesLoop watch = new KeyChangesLoop(engine, range, afterRevision, listener, () -> HAS_ROOM);
+        watch.begin();
+        return watch;
+    }
+
+    @Override
+    public long revision() {
+        return revision;
+    }
+
+    @Override
+    void askNext() {
+        CompletableFuture<Void> next = room.get();
+        if (next != HAS_ROOM) {
+            ask(next, ready -> {});
+        } else if (revision > 0) {
+            follow();
+        } else if (listener instanceof PacedListener.OfKeys paced) {
+            letList(paced);
+        } else if (told.isPresent()) {
+            ask(afterPause().thenCompose(paused -> list(range.atRevision(0))), this::tellList);
+        } else {
+            // A watch that begins after an acknowledged write must have it in the list.
+            ask(list(reason == KeyChanges.Kind.FIRST_STATE ? range : range.atRevision(0)), this::tellList);
+        }
+    }
+
+    private void letList(PacedListener.OfKeys paced) {
+        if (isPauseDue) {
+            isPauseDue = false;
+            ask(afterPause(), paused -> {});
+            return;
+        }
+        askListener(() -> paced.list(reason), listed -> {
+            revision = listed;
+            reason = KeyChanges.Kind.SERVER_TOO_OLD;
+            isPauseDue = listed == 0;
+        });
+    }
+
+    @Override
+    void beginAnew() {
+        listAgain(KeyChanges.Kind.CLUSTER_RESTORED);
+    }
+
+    @Override
+    void unknownQuery() {
+        isPauseDue = true;
+        revision = 0;
+    }
+
+    private CompletableFuture<Void> afterPause() {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        engine().runtime().schedule(LIST_PAUSE.toNanos(), () -> paused.complete(null));
+        return paused;
+    }
+
+    /** @return empty if the cluster no longer has the revision of the range */
+    private CompletableFuture<Optional<Listed>> list(KeyRange keys) {
+        KeyPages pages = new KeyPages(engine(), keys, ReadConsistency.LINEARIZABLE);
+        return pages.all().handle((all, failure) -> {
+            if (failure == null) {
+                return Optional.of(new Listed(all, pages.revision()));
+            }
+            if (Failures.unwrap(failure) instanceof CompactedException && keys.revision() != 0) {
+                return Optional.empty();
+            }
+            throw new CompletionException(Failures.unwrap(failure));
+        });
+    }
+
+    private void listAgain(KeyChanges.Kind why) {
+        revision = 0;
+        told = Optional.empty();
+        reason = why;
+    }
+
+    private void tellList(Optional<Listed> answer) {
+        if (answer.isEmpty()) {
+            listAgain(KeyChanges.Kind.HISTORY_TOO_SHORT);
+            return;
+        }
+        Listed list = answer.get();
+        ListSummary summary = ListSummary.of(list.keys());
+        if (!told.equals(Optional.of(summary))) {
+            List<KeyChange> all = list.keys().stream()
+                    .map(key -> new KeyChange(
+                            KeyChange.Kind.WRITTEN,
+                            key.key(),
+                            Optional.of(key.shown()),
+                            Optional.empty(),
+                            key.revision()))
+                    .toList();
+            listener.onChanges(new KeyChanges(reason, all, list.revision()));
+        }
+        told = Optional.of(summary);
+        revision = list.revision();
+        reason = KeyChanges.Kind.SERVER_TOO_OLD;
+    }
+
+    private void follow() {
+        WatchKeys query = WatchKeys.newBuilder()
+                .setPrefix(range.prefix())
+                .setOnlyThisKey(range.isOnlyOneKey())
+                .setAfterRevision(revision)
+                .setMaxEvents(MAX_EVENTS)
+                .setWithPrevious(range.hasPrevious())
+                .build();
+        follow(revision, builder -> builder.setWatchKeys(query), this::tell);
+    }
+
+    private void tell(Answer answer) {
+        if (answer.hasCompacted()) {
+            // The log of a restored cluster begins beyond all indexes of one that was founded.
+            boolean isRestored = ClientCluster.isLater(answer.getCompacted().getFirstAvailableIndex(), revision)
+                    && !ClientCluster.isLater(revision, 0);
+            listAgain(isRestored ? KeyChanges.Kind.CLUSTER_RESTORED : KeyChanges.Kind.HISTORY_TOO_SHORT);
+            return;
+        }
+        KeyEvents events = answer.getKeyEvents();
+        List<KeyChange> changes = events.getEventsList().stream()
+                .filter(event -> range.contains(event.getKey()))
+                .map(Wire::keyChange)
+                .toList();
+        if (!changes.isEmpty()) {
+            told = Optional.empty();
+            listener.onChanges(new KeyChanges(KeyChanges.Kind.CHANGES, changes, events.getThroughRevision()));
+        }
+        revision = Math.max(revision, events.getThroughRevision());
+        if (room.get() != HAS_ROOM) {
+            askAnew();
+        }
+    }
+}

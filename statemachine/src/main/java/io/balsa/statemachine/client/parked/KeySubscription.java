@@ -1,0 +1,98 @@
+package io.balsa.statemachine.client.parked;
+
+import io.balsa.raft.client.RequestException;
+import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.statemachine.session.KeyChangeListener;
+import io.balsa.statemachine.session.KeyChanges;
+import io.balsa.statemachine.session.KeyRange;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+
+/**
+ * Passes what a watch tells to a subscriber, as far as it has asked for it. Without demand the watch asks the cluster for nothing, so no
+ * changes pile up here.
+ */
+public final class KeySubscription implements Flow.Subscription, KeyChangeListener {
+    private final Flow.Subscriber<? super KeyChanges> subscriber;
+    private final KeyChangesLoop watch;
+    private volatile boolean isCancelled;
+    // Guarded by this.
+    private long demand;
+    /** Completed by the next request. */
+    private CompletableFuture<Void> request = new CompletableFuture<>();
+
+    private IllegalArgumentException misuse;
+
+    private KeySubscription(Engine engine, KeyRange range, Flow.Subscriber<? super KeyChanges> subscriber) {
+        this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
+        this.watch = new KeyChangesLoop(engine, range, 0, this, this::room);
+    }
+
+    public static void begin(Engine engine, KeyRange range, Flow.Subscriber<? super KeyChanges> subscriber) {
+        KeySubscription subscription = new KeySubscription(engine, range, subscriber);
+        subscriber.onSubscribe(subscription);
+        // Not before, since a subscriber gets one signal after the other.
+        subscription.watch.begin();
+        if (subscription.isCancelled) {
+            subscription.watch.close();
+        }
+    }
+
+    private synchronized CompletableFuture<Void> room() {
+        if (misuse != null) {
+            return CompletableFuture.failedFuture(new InvalidRequestException(misuse.getMessage()));
+        }
+        return demand > 0 ? KeyChangesLoop.HAS_ROOM : request;
+    }
+
+    @Override
+    public void request(long count) {
+        CompletableFuture<Void> waiting;
+        synchronized (this) {
+            if (count > 0) {
+                demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
+            } else {
+                misuse = new IllegalArgumentException("a subscriber must request at least 1 element, not " + count);
+            }
+            waiting = request;
+            request = new CompletableFuture<>();
+        }
+        waiting.complete(null);
+        if (count <= 0) {
+            watch.askAnew();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        isCancelled = true;
+        watch.close();
+    }
+
+    @Override
+    public void onChanges(KeyChanges changes) {
+        synchronized (this) {
+            demand--;
+        }
+        try {
+            subscriber.onNext(changes);
+        } catch (RuntimeException | Error e) {
+            // It gets no other signal.
+            isCancelled = true;
+            throw e;
+        }
+    }
+
+    @Override
+    public void onEnd(RequestException cause) {
+        if (!isCancelled) {
+            subscriber.onError(failure(cause));
+        }
+    }
+
+    private synchronized Throwable failure(RequestException cause) {
+        return misuse == null ? cause : misuse;
+    }
+}

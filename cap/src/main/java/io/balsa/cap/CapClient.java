@@ -11,12 +11,12 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.network.Tls;
-import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.port.RaftService;
@@ -49,18 +49,27 @@ public final class CapClient implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final List<? extends RaftService> nodes;
+    /** What a connection may take beyond the request timeout, to be opened or given up. */
+    private static final Duration SLACK = Duration.ofSeconds(5);
+
+    private final RaftClient client;
     private final Duration requestTimeout;
+    /** The connections end each attempt themselves. This is for all attempts of a request together. */
+    private final Duration roundTimeout;
+
     private final Runnable closeNodes;
-    /** The position of the node that answered last. */
-    private volatile int preferred;
 
     /**
      * @param nodes the services of some nodes
      * @param closeNodes called by {@link #close}
      */
     CapClient(List<? extends RaftService> nodes, Duration requestTimeout, Runnable closeNodes) {
-        this.nodes = List.copyOf(nodes);
+        RaftClient.Builder builder = RaftClient.builder().name("cap").executor(Runnable::run);
+        for (int i = 0; i < nodes.size(); i++) {
+            builder.service("node " + (i + 1), nodes.get(i));
+        }
+        this.client = builder.build();
+        this.roundTimeout = requestTimeout.multipliedBy(2).plus(SLACK).multipliedBy(nodes.size());
         this.requestTimeout = requestTimeout;
         this.closeNodes = closeNodes;
     }
@@ -119,6 +128,7 @@ public final class CapClient implements AutoCloseable {
     @Override
     public void close() {
         closeNodes.run();
+        client.close();
     }
 
     // ---- maps ------------------------------------------------------------------------------------------------------
@@ -256,51 +266,55 @@ public final class CapClient implements AutoCloseable {
         if (problem.isPresent()) {
             return CompletableFuture.failedFuture(new InvalidRequestException(problem.get()));
         }
-        return ask(
-                CapRequests.encode(request.build(), requestTimeout.toMillis()),
-                request.getKind() == CapRequest.Kind.RENEW,
-                preferred,
-                0,
-                new ArrayList<>());
+        Round round = new Round();
+        return client.askAny(
+                        CapRequests.encode(request.build(), requestTimeout.toMillis()),
+                        request.getKind() == CapRequest.Kind.RENEW,
+                        roundTimeout,
+                        round::interpret)
+                .handle(round::outcome)
+                .thenCompose(outcome -> outcome);
     }
 
-    /**
-     * Asks one node after the other until one serves the request.
-     *
-     * @param isRepeatable whether the request may be made twice although it is a change
-     */
-    private CompletableFuture<CapAnswer> ask(
-            ClientRequest.ForPart request, boolean isRepeatable, int first, int asked, List<String> failures) {
-        if (asked == nodes.size()) {
+    /** What the nodes say to one request. */
+    private static final class Round {
+        private final List<String> failures = new ArrayList<>();
+        private CapAnswer answer;
+
+        /** Whatever one node can't do, the next may: it may have a section {@code cap}, or reach more of the others. */
+        synchronized ClientResponse interpret(ClientResponse response) {
+            if (response instanceof ClientResponse.Denied) {
+                return response;
+            }
+            Optional<CapAnswer> read = response instanceof ClientResponse.Answer bytes
+                    ? CapRequests.answer(bytes.answer())
+                    : Optional.empty();
+            if (read.isPresent() && read.get().getOutcome() != CapAnswer.Outcome.NOT_APPLIED) {
+                answer = read.get();
+                return response;
+            }
+            String reason = read.map(CapAnswer::getReason).orElseGet(() -> failure(response));
+            failures.add(reason);
+            return response instanceof ClientResponse.Unknown ? response : new ClientResponse.Unavailable(reason);
+        }
+
+        synchronized CompletableFuture<CapAnswer> outcome(ClientResponse.Answer served, Throwable failure) {
+            if (failure == null) {
+                return result(answer);
+            }
             String reason = String.join("; ", failures);
+            Throwable cause = Futures.unwrap(failure);
+            if (failures.isEmpty() || cause instanceof AccessDeniedException) {
+                return CompletableFuture.failedFuture(cause);
+            } else if (cause instanceof OutcomeUnknownException) {
+                return CompletableFuture.failedFuture(new OutcomeUnknownException(
+                        "a node got the request, and may have done what it asks for: " + reason));
+            }
             return CompletableFuture.failedFuture(
                     failures.contains(WITHOUT_DATA)
                             ? new WithoutDataException(reason)
                             : new NotAppliedException(reason));
         }
-        int at = (first + asked) % nodes.size();
-        return nodes.get(at).submit(request).thenCompose(response -> {
-            if (response instanceof ClientResponse.Answer answer) {
-                Optional<CapAnswer> read = CapRequests.answer(answer.answer());
-                if (read.isPresent() && read.get().getOutcome() != CapAnswer.Outcome.NOT_APPLIED) {
-                    preferred = at;
-                    return result(read.get());
-                }
-                // Another node may reach more of the others.
-                failures.add(read.map(CapAnswer::getReason).orElse(WITHOUT_DATA));
-                return ask(request, isRepeatable, first, asked + 1, failures);
-            }
-            if (response instanceof ClientResponse.Unknown unknown && !isRepeatable) {
-                return CompletableFuture.failedFuture(new OutcomeUnknownException(
-                        "a node got the request, and may have done what it asks for: " + unknown.reason()));
-            }
-            if (response instanceof ClientResponse.Denied denied) {
-                // Other nodes know the same users.
-                return CompletableFuture.failedFuture(new AccessDeniedException(denied.reason()));
-            }
-            failures.add(failure(response));
-            return ask(request, isRepeatable, first, asked + 1, failures);
-        });
     }
 
     private static CompletableFuture<CapAnswer> result(CapAnswer answer) {

@@ -30,8 +30,9 @@ public final class CapCommands {
     }
 
     private static CompletableFuture<Void> send(RaftService node, CapRequest.Kind kind) {
-        return new CapClient(List.of(node), TIMEOUT, () -> {})
-                .ask(CapClient.request(kind, ""))
+        CapClient client = new CapClient(List.of(node), TIMEOUT, () -> {});
+        return client.ask(CapClient.request(kind, ""))
+                .whenComplete((done, failure) -> client.close())
                 .thenApply(done -> null);
     }
 

@@ -34,7 +34,12 @@ final class AwaitCall extends Call<Optional<ClientResponse.Answer>> {
             long timeoutNanos,
             long graceNanos,
             Optional<Predicate<ClientResponse.Answer>> answers) {
-        super(context, CallRoom.Kind.WAIT, "the read", query.length, timeoutNanos + graceNanos);
+        super(
+                context,
+                answers.isEmpty() ? CallRoom.Kind.WAIT : CallRoom.Kind.WATCH,
+                "the read",
+                query.length,
+                timeoutNanos + graceNanos);
         this.consistency = consistency;
         this.minIndex = minIndex;
         this.query = query;
@@ -59,7 +64,7 @@ final class AwaitCall extends Call<Optional<ClientResponse.Answer>> {
                         return false;
                     }
                     hasAnswers = true;
-                    beginTimeoutAnew();
+                    restartTimeout();
                     return taker.test(answer);
                 }
             }

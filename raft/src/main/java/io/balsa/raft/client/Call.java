@@ -8,25 +8,19 @@ import io.balsa.raft.port.RequestTrace;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One call of a client: attempts at one server after another, pauses after all servers have been tried, and exactly one
- * result. It knows whether any attempt may have had an effect.
+ * result. It knows whether any attempt may have had an effect. {@link TimedCall} has its timeouts.
  *
  * <p>Its own monitor guards its state. While it holds that lock, it calls no code outside this package.
  *
  * @param <T> the type of the result
  */
-abstract class Call<T> {
-    static final long UNLIMITED = Long.MAX_VALUE;
-
-    private final CallContext context;
+abstract class Call<T> extends TimedCall {
     private final CallRoom.Kind kind;
     private final String subject;
     private final long bytes;
-    private final long timeoutNanos;
-    private volatile long startNanos;
     private final CallFuture<T> future = new CallFuture<>(this);
     /** Null for most calls, which are not traced. */
     private CallTrace trace;
@@ -42,7 +36,6 @@ abstract class Call<T> {
 
     private int attempt;
     private String inFlightTo;
-    private long attemptNanos;
     /** The request of the present attempt while it may still be taken back, and the service that has it. */
     private CompletableFuture<ClientResponse> submitted;
 
@@ -55,22 +48,16 @@ abstract class Call<T> {
 
     private boolean isLastAttempt;
     private boolean ended;
-    /** Cancels the alarm of a call that may take long. {@link CallTimeouts} looks at the others. */
-    private Runnable cancelAlarm = Call::doNothing;
-    /** When {@link CallTimeouts} has to look at this call. */
-    private volatile long dueNanos;
 
     /**
      * @param kind decides whose limit the call counts for
      * @param subject the name of the request in messages, such as "the command" or "the read"
      */
     Call(CallContext context, CallRoom.Kind kind, String subject, long bytes, long timeoutNanos) {
-        this.context = context;
+        super(context, timeoutNanos);
         this.kind = kind;
         this.subject = subject;
         this.bytes = bytes;
-        this.timeoutNanos = timeoutNanos;
-        this.startNanos = context.timer().nanoTime();
     }
 
     /** The request for the next attempt. */
@@ -109,9 +96,14 @@ abstract class Call<T> {
         return false;
     }
 
-    /** How long to wait for one server before the next one is tried; {@link #UNLIMITED} to wait until the call's timeout. */
-    long attemptTimeoutNanos() {
-        return UNLIMITED;
+    /** Whether the call fails once each server was tried, instead of backing off. */
+    boolean hasOneRound() {
+        return false;
+    }
+
+    /** What a response means for this call. */
+    ClientResponse interpret(String address, ClientResponse response) {
+        return response;
     }
 
     CallRoom.Kind kind() {
@@ -120,11 +112,6 @@ abstract class Call<T> {
 
     /** Called once when the call has ended. */
     void ended() {}
-
-    /** Lets the timeout begin anew. */
-    final void beginTimeoutAnew() {
-        startNanos = context.timer().nanoTime();
-    }
 
     CompletableFuture<T> future() {
         return future;
@@ -182,13 +169,7 @@ abstract class Call<T> {
     }
 
     void start() {
-        if (mayTakeLong()) {
-            setAlarm(timeoutNanos);
-        } else {
-            // No later attempt can time out before this one.
-            dueNanos = startNanos + Math.min(timeoutNanos, attemptTimeoutNanos());
-            context.timeouts().watch(dueNanos);
-        }
+        startClocks();
         String leader = needsLeader() ? context.endpoints().leader().orElse(null) : null;
         if (leader == null) {
             attemptNext();
@@ -199,78 +180,19 @@ abstract class Call<T> {
 
     private static void doNothing() {}
 
-    private void setAlarm(long delayNanos) {
-        Runnable cancel = context.timer().schedule(delayNanos, this::onAlarm);
-        synchronized (this) {
-            cancelAlarm = cancel;
-            if (ended) {
-                cancel.run();
-            }
-        }
+    @Override
+    final boolean hasEnded() {
+        return ended;
     }
 
-    private void onAlarm() {
-        long rest = startNanos + timeoutNanos - context.timer().nanoTime();
-        if (rest > 0) {
-            setAlarm(rest);
-        } else {
-            onTimeout();
-        }
+    @Override
+    final int attemptInFlight() {
+        return inFlightTo == null ? 0 : attempt;
     }
 
-    /** How long until {@link #timeOut} has something to do; {@link #UNLIMITED} if this call has an alarm of its own. */
-    final long nanosUntilTimeout(long nowNanos) {
-        return mayTakeLong() ? UNLIMITED : dueNanos - nowNanos;
-    }
-
-    /**
-     * Ends the call or its present attempt, if the time for it is over.
-     *
-     * @return how long until the next look; {@link #UNLIMITED} if the call has ended
-     */
-    final long timeOut() {
-        long now = context.timer().nanoTime();
-        long rest = startNanos + timeoutNanos - now;
-        if (rest <= 0) {
-            onTimeout();
-            return UNLIMITED;
-        }
-        int number;
-        String address;
-        long attemptRest;
-        synchronized (this) {
-            if (ended) {
-                return UNLIMITED;
-            }
-            number = attempt;
-            address = inFlightTo;
-            attemptRest = attemptNanos + attemptTimeoutNanos() - now;
-        }
-        // A new attempt needs no earlier look: it times out after this one.
-        long untilNext = Math.min(rest, address != null && attemptRest > 0 ? attemptRest : attemptTimeoutNanos());
-        dueNanos = now + untilNext;
-        if (address != null && attemptRest <= 0) {
-            onAttemptTimeout(number, address);
-        }
-        return untilNext;
-    }
-
-    /** The future that the caller gets. It refers to its call, so that the caller can end the call early. */
-    private static final class CallFuture<T> extends CompletableFuture<T> {
-        private final Call<T> call;
-
-        CallFuture(Call<T> call) {
-            this.call = call;
-        }
-    }
-
-    /** Ends the call of a future that {@link #future} returned. */
-    static void giveUp(CompletableFuture<?> future, String reason) {
-        if (!(future instanceof CallFuture<?> ofCall)) {
-            throw new IllegalArgumentException(
-                    "this future was not returned by a client, but derived from one that was");
-        }
-        ofCall.call.abandon(reason);
+    /** The server that has the call now. */
+    final synchronized Optional<String> server() {
+        return ended ? Optional.empty() : Optional.ofNullable(inFlightTo);
     }
 
     /** Ends the call before its timeout. It fails with what is known about its attempts. */
@@ -296,6 +218,8 @@ abstract class Call<T> {
         }
         if (next != null) {
             attempt(next);
+        } else if (hasOneRound()) {
+            endUnserved("no server could serve it");
         } else {
             pauseThenAttempt(null);
         }
@@ -317,8 +241,7 @@ abstract class Call<T> {
         int number;
         long remainingNanos;
         synchronized (this) {
-            attemptNanos = context.timer().nanoTime();
-            remainingNanos = startNanos + timeoutNanos - attemptNanos;
+            remainingNanos = startAttemptClock();
             if (ended || isLastAttempt || remainingNanos <= 0) {
                 return; // The timeout is due and ends the call.
             }
@@ -339,7 +262,10 @@ abstract class Call<T> {
         CompletableFuture<?> unused = send(number, address, remainingNanos).whenComplete((response, failure) -> {
             countResponse();
             onResponse(
-                    number, address, failure == null ? response : new ClientResponse.Unknown("no answer: " + failure));
+                    number,
+                    address,
+                    interpret(
+                            address, failure == null ? response : new ClientResponse.Unknown("no answer: " + failure)));
         });
     }
 
@@ -352,10 +278,12 @@ abstract class Call<T> {
                     new ClientResponse.Unavailable(String.valueOf(failure.getMessage())));
         }
         CompletableFuture<ClientResponse> response = service.submit(request(remainingNanos));
-        if (hasEffect() && !response.isDone()) {
+        if (!response.isDone()) {
+            long transferNanos = service.linkStatus().transferNanos();
             synchronized (this) {
                 if (number == attempt) {
-                    submitted = response;
+                    sentOver(service, transferNanos);
+                    submitted = hasEffect() ? response : null;
                     submittedTo = service;
                 }
             }
@@ -421,11 +349,12 @@ abstract class Call<T> {
         if (trace != null) {
             trace.failedAt(address, FailedAttempts.describe(response));
         }
+        excludeTransferTime();
         synchronized (this) {
             if (ended) {
                 return;
             }
-            boolean isCertain = isCertainlyNotApplied(response);
+            boolean isCertain = FailedAttempts.isCertainlyNotApplied(response);
             if (number != attempt || inFlightTo == null) {
                 // The attempt was given up. If it certainly had no effect, it no longer counts as uncertain.
                 if (isCertain) {
@@ -481,12 +410,7 @@ abstract class Call<T> {
 
     /** Whether this call has been waiting for a server since before the given time. */
     final synchronized boolean hasWaitedFor(String address, long sinceNanos) {
-        return !ended && address.equals(inFlightTo) && attemptNanos - sinceNanos <= 0;
-    }
-
-    /** Whether a long wait for this call's response is normal. */
-    final boolean mayTakeLong() {
-        return attemptTimeoutNanos() == UNLIMITED;
+        return !ended && address.equals(inFlightTo) && attemptBeganBy(sinceNanos);
     }
 
     /** Sends the call to the next leader, because the old one does not respond. */
@@ -503,18 +427,24 @@ abstract class Call<T> {
     }
 
     /** Tries the next server, because this one takes too long. Its process may be stopped. */
-    private void onAttemptTimeout(int number, String address) {
+    @Override
+    final void onAttemptTimeout(int number) {
         if (hasEffect() && !isRepeatable()) {
             // If the request still waits for a connection, its response comes now and leads to the next server.
             takeBack();
             return;
         }
+        String problem = linkProblem();
+        String address;
         synchronized (this) {
-            if (ended || number != attempt || inFlightTo == null) {
+            if (ended || number != attemptInFlight()) {
                 return;
             }
+            address = inFlightTo;
             giveUpAttempt();
-            failures.remember(address, "no answer for " + inWords(attemptTimeoutNanos()));
+            failures.remember(
+                    address,
+                    "no answer for " + inWords(attemptTimeoutNanos()) + (problem.isEmpty() ? "" : ": " + problem));
         }
         takeBack();
         context.endpoints().notLeader(address);
@@ -522,8 +452,13 @@ abstract class Call<T> {
         attemptNext();
     }
 
-    private void onTimeout() {
-        endUnserved("no " + (needsLeader() ? "leader" : "server") + " answered within " + inWords(timeoutNanos));
+    @Override
+    final void onTimeout() {
+        endUnserved(
+                hasUsedAllTransferTime()
+                        ? "the link to the server is too slow: data moved for " + inWords(MAX_TRANSFER_NANOS)
+                                + ", which is the limit, and no response came; a retry can succeed with less data in flight"
+                        : "no " + (needsLeader() ? "leader" : "server") + " answered within " + inWords(timeoutNanos));
     }
 
     /** Notes that the last attempt may have had an effect. */
@@ -549,13 +484,14 @@ abstract class Call<T> {
     }
 
     private void endUnserved(String reason) {
+        String problem = linkProblem();
         boolean wasUnderWay;
         synchronized (this) {
             // No other thread may start an attempt between the check of the present one and the end of the call.
             isLastAttempt = true;
             wasUnderWay = inFlightTo != null;
             if (wasUnderWay) {
-                failures().rememberSilence(inFlightTo);
+                failures().rememberSilence(inFlightTo, problem);
                 giveUpAttempt();
             }
         }
@@ -590,26 +526,12 @@ abstract class Call<T> {
             }
             ended = true;
             isAwaited = unanswered > 0;
-            cancelAlarm.run();
+            stopClocks();
         }
         if (trace != null) {
             trace.ended(failure);
         }
         ended();
         context.complete(this, isAwaited, completion);
-    }
-
-    private static boolean isCertainlyNotApplied(ClientResponse response) {
-        return response instanceof ClientResponse.NotLeader
-                || response instanceof ClientResponse.Busy
-                || response instanceof ClientResponse.Unavailable
-                || response instanceof ClientResponse.Invalid
-                || response instanceof ClientResponse.NoRoom
-                || response instanceof ClientResponse.Denied;
-    }
-
-    static String inWords(long nanos) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
-        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 }

@@ -17,7 +17,9 @@ final class CallRoom {
         /** Reads that are answered at once. */
         READ,
         /** Reads for which the state machine may have to wait. */
-        WAIT
+        WAIT,
+        /** Reads that the server keeps, and answers again and again. */
+        WATCH
     }
 
     private final int maxCalls;

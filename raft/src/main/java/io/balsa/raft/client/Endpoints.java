@@ -2,6 +2,7 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.port.RaftService;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,8 @@ final class Endpoints {
 
     private boolean closed;
     private volatile String leader;
+    /** The position among the known servers of the last one that served a request for a part. */
+    private volatile int lastForParts;
     /** Changes with every response of the leader. */
     private final AtomicLong leaderAnswers = new AtomicLong();
 
@@ -172,6 +175,17 @@ final class Endpoints {
         candidates.removeAll(last);
         candidates.addAll(last);
         return candidates;
+    }
+
+    /** The servers to try for a part beside Raft: the known ones in their order, beginning with the last one that served. */
+    List<String> candidatesForParts() {
+        List<String> candidates = new ArrayList<>(known);
+        Collections.rotate(candidates, -lastForParts);
+        return candidates;
+    }
+
+    void servedPart(String address) {
+        lastForParts = Math.max(0, known.indexOf(address));
     }
 
     /** Whether the client may follow a hint to this address. */

@@ -56,10 +56,15 @@ final class FailedAttempts {
         }
     }
 
-    /** Notes that a server did not answer the last attempt. It may have answered an earlier one, and said why it failed. */
-    void rememberSilence(String address) {
+    /**
+     * Notes that a server did not answer the last attempt. It may have answered an earlier one, and said why it failed.
+     *
+     * @param problem of the link to it; may be empty
+     */
+    void rememberSilence(String address, String problem) {
         String earlier = reasons.get(address);
-        remember(address, earlier == null ? "no answer" : earlier + ", then no answer");
+        String silence = earlier == null ? "no answer" : earlier + ", then no answer";
+        remember(address, problem.isEmpty() || silence.contains(problem) ? silence : silence + ": " + problem);
     }
 
     /** What each server said, for the end of a message; empty if none is remembered. */
@@ -70,6 +75,15 @@ final class FailedAttempts {
                 : reasons.entrySet().stream()
                         .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
                         .collect(Collectors.joining(", ", ", tried ", ""));
+    }
+
+    static boolean isCertainlyNotApplied(ClientResponse response) {
+        return response instanceof ClientResponse.NotLeader
+                || response instanceof ClientResponse.Busy
+                || response instanceof ClientResponse.Unavailable
+                || response instanceof ClientResponse.Invalid
+                || response instanceof ClientResponse.NoRoom
+                || response instanceof ClientResponse.Denied;
     }
 
     static String describe(ClientResponse response) {

@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A client of a group. It finds the leader among several servers, follows their hints, pauses and retries, and reports one
@@ -35,7 +36,7 @@ import java.util.function.Predicate;
  *
  * <p>Every call has a timeout. Its future completes with the result or with an exception: {@link NotAppliedException} if no
  * attempt can have had an effect, {@link OutcomeUnknownException} if one may have had. Futures complete on the executor of
- * the builder.
+ * the builder. A timeout does not count the time in which a slow link is moving data, up to two minutes per call.
  *
  * <p>Write the addresses as the servers write their own. Otherwise a hint leads to a second connection to the same server.
  */
@@ -121,7 +122,16 @@ public final class RaftClient implements AutoCloseable {
      * @param reason the reason for the message of the exception
      */
     public void giveUp(CompletableFuture<?> call, String reason) {
-        Call.giveUp(call, reason);
+        CallFuture.callOf(call).abandon(reason);
+    }
+
+    /**
+     * The address of the server that has a call now; empty between two attempts, and after the call has ended.
+     *
+     * @param call a future that this client returned, not one that was derived from it
+     */
+    public Optional<String> serverOf(CompletableFuture<?> call) {
+        return CallFuture.callOf(call).server();
     }
 
     /**
@@ -165,6 +175,22 @@ public final class RaftClient implements AutoCloseable {
             Predicate<ClientResponse.Answer> answers) {
         return start(new AwaitCall(
                 context, consistency, minIndex, query, Durations.toNanos(timeout), attemptNanos, Optional.of(answers)));
+    }
+
+    /**
+     * Asks a part of the servers that needs no leader. The client tries each known server once, in their order, and begins with the last one
+     * that served such a request.
+     *
+     * @param isIdempotent whether a change may go to the next server although this one may have made it
+     * @param interpreter maps each response to what it means: to {@link ClientResponse.Unavailable} if the next server shall be tried. Called
+     *     on a thread of the network, so it must not block
+     */
+    public CompletableFuture<ClientResponse.Answer> askAny(
+            ClientRequest.ForPart request,
+            boolean isIdempotent,
+            Duration timeout,
+            UnaryOperator<ClientResponse> interpreter) {
+        return start(new PartCall(context, request, isIdempotent, Durations.toNanos(timeout), interpreter));
     }
 
     /** Asks one server for its status. The client does not ask another server instead. */
@@ -389,7 +415,7 @@ public final class RaftClient implements AutoCloseable {
 
         /**
          * The maximum number and total bytes of the calls under way. Further calls fail at once. Default: 16384 calls and 64
-         * MiB. Commands, upkeep, reads and waiting reads have this limit each. Requests that a silent server
+         * MiB. Commands, upkeep, reads, waiting reads and watches have this limit each. Requests that a silent server
          * keeps after the end of their calls have the same limit of their own.
          */
         public Builder maxPending(int calls, long bytes) {

@@ -103,7 +103,7 @@ public final class NettyRaftService implements RaftConnection {
             Tls tls,
             Optional<Credentials> credentials,
             NetworkThreads threads) {
-        this(address, cluster, "", limits, ProtocolVersions.CURRENT, tls, credentials, threads, false);
+        this(address, cluster, "", "", limits, ProtocolVersions.CURRENT, tls, credentials, threads, false);
     }
 
     /**
@@ -141,13 +141,50 @@ public final class NettyRaftService implements RaftConnection {
             Optional<Credentials> credentials,
             NetworkThreads threads,
             boolean ownsThreads) {
-        this(address, ClientCluster.named(clusterId), group, limits, versions, tls, credentials, threads, ownsThreads);
+        this(
+                address,
+                ClientCluster.named(clusterId),
+                group,
+                "",
+                limits,
+                versions,
+                tls,
+                credentials,
+                threads,
+                ownsThreads);
+    }
+
+    /**
+     * A connection to one group of a server, over which this server forwards the requests of one client.
+     *
+     * @param clientHost the IP address from which that client has connected
+     */
+    static NettyRaftService forwarding(
+            HostAndPort address,
+            String clusterId,
+            String group,
+            String clientHost,
+            ServiceConnectionLimits limits,
+            Tls tls,
+            NetworkThreads threads) {
+        return new NettyRaftService(
+                address,
+                ClientCluster.named(clusterId),
+                group,
+                clientHost,
+                limits,
+                ProtocolVersions.CURRENT,
+                tls,
+                Optional.empty(),
+                threads,
+                false);
     }
 
     private NettyRaftService(
             HostAndPort address,
             ClientCluster cluster,
             String group,
+            String forwardedFor,
             ServiceConnectionLimits limits,
             ProtocolVersions versions,
             Tls tls,
@@ -161,6 +198,7 @@ public final class NettyRaftService implements RaftConnection {
         this.loop = threads.nextLoop();
         Hello hello = Handshake.clientHello(cluster.wantedId(), group, credentials, versions).toBuilder()
                 .setPurpose(limits.purpose().inHello())
+                .setForwardedFor(forwardedFor)
                 .build();
         this.connection = new ServerConnection(
                 address, cluster, hello, credentials, limits, versions, tls, threads, loop, !group.isEmpty());

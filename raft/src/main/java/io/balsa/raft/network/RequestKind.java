@@ -11,7 +11,9 @@ enum RequestKind {
     UPKEEP,
     /** All other commands, and changes in other parts of the server than Raft. */
     COMMAND,
-    /** Reads, and requests of administrators. */
+    /** Reads that the server keeps, and answers again and again. */
+    WATCH,
+    /** Other reads, and requests of administrators. */
     OTHER;
 
     /** The position of this kind in an array that has one element for each kind. */
@@ -30,6 +32,9 @@ enum RequestKind {
     static RequestKind of(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose) {
             return propose.isUpkeep() ? UPKEEP : COMMAND;
+        }
+        if (request instanceof ClientRequest.Read read && read.isWatched()) {
+            return WATCH;
         }
         return request instanceof ClientRequest.ForPart && request.isChange() ? COMMAND : OTHER;
     }

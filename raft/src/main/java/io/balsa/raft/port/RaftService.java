@@ -20,6 +20,11 @@ public interface RaftService {
      */
     default void takeBack(CompletableFuture<ClientResponse> submitted) {}
 
+    /** How the network to the server is doing. A service that wraps another one passes on the status of that one. Must not block. */
+    default LinkStatus linkStatus() {
+        return LinkStatus.CLEAR;
+    }
+
     /**
      * The service for the requests of one client, for services that tell them apart.
      *

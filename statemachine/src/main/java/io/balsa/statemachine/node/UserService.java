@@ -7,6 +7,7 @@ import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LinkStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.access.AccessEvent;
 import io.balsa.statemachine.access.AccessObserver;
@@ -280,6 +281,11 @@ final class UserService implements RaftService, AutoCloseable {
     @Override
     public void takeBack(CompletableFuture<ClientResponse> submitted) {
         service.takeBack(submitted);
+    }
+
+    @Override
+    public LinkStatus linkStatus() {
+        return service.linkStatus();
     }
 
     /** Closes the connection to another node. */

@@ -253,7 +253,7 @@ final class Applier implements Task {
             applySome();
             applied = true;
             work++;
-        } else if (!unapplied.isEmpty() && snapshots.cancelIfHeldTooLong(clock.nanoTime())) {
+        } else if (!unapplied.isEmpty() && snapshots.cancelIfHeldTooLong(clock.nanoTime(), !proposals.isEmpty())) {
             takeSnapshot();
         }
         Work next;

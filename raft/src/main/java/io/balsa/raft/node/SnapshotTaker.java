@@ -23,11 +23,14 @@ final class SnapshotTaker {
     /** How often the log is asked for its size. */
     private static final int ENTRIES_PER_SIZE_CHECK = 1024;
 
-    /** How long entries wait for the writer before its snapshot is cancelled. Keep-alives are among them. */
-    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long entries wait for the writer on a leader before its snapshot is cancelled. Keep-alives are among them. */
+    private static final long MAX_LEADER_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Under steady overwrites every attempt would be cancelled, and would only cost writes. */
-    private static final int MAX_CANCELS_IN_A_ROW = 2;
+    /** The same on a follower, where only reads wait. */
+    private static final long MAX_FOLLOWER_HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A follower can't slow down the clients. Under steady overwrites it would cancel every attempt. */
+    private static final int MAX_FOLLOWER_CANCELS_IN_A_ROW = 2;
 
     private final Optional<SnapshotWriter> writer;
     private Configuration configuration;
@@ -98,20 +101,25 @@ final class SnapshotTaker {
     }
 
     /**
-     * Notes that entries wait for the writer, and cancels its snapshot if they have waited too long. A full log needs the snapshot more.
+     * Notes that entries wait for the writer, and cancels its snapshot if they have waited too long. A leader always does, since sessions would
+     * expire. It finishes a later attempt because it rejects commands earlier then, and all of them once its log is full.
      *
+     * @param hasProposals whether clients wait for entries on this server
      * @return whether it was cancelled now, so that another must be requested after the entries that wait
      */
-    boolean cancelIfHeldTooLong(long nowNanos) {
+    boolean cancelIfHeldTooLong(long nowNanos, boolean hasProposals) {
         if (!isHolding) {
             isHolding = true;
             heldNanos = nowNanos;
         }
-        if (wasCancelled || cancelsInARow == MAX_CANCELS_IN_A_ROW || nowNanos - heldNanos < MAX_HOLD_NANOS) {
+        if (wasCancelled || nowNanos - heldNanos < (hasProposals ? MAX_LEADER_HOLD_NANOS : MAX_FOLLOWER_HOLD_NANOS)) {
             return false;
         }
         heldNanos = nowNanos;
-        wasCancelled = !writer.orElseThrow().retention().isFull() && !cancel();
+        boolean mayCancel = hasProposals
+                || (cancelsInARow < MAX_FOLLOWER_CANCELS_IN_A_ROW
+                        && !writer.orElseThrow().retention().isFull());
+        wasCancelled = mayCancel && !cancel();
         return wasCancelled;
     }
 
@@ -177,7 +185,7 @@ final class SnapshotTaker {
                     "the state machine cut a snapshot at " + cut.index() + " after applying " + metadata.index());
         }
         SnapshotWriter to = writer.orElseThrow();
-        to.submit(new SnapshotWriter.Cut(cut, metadata, !to.retention().isDue(bytes, entries)));
+        to.submit(new SnapshotWriter.Cut(cut, metadata, !to.retention().isDue(bytes, entries), wasCancelled));
         cancelsInARow = wasCancelled ? cancelsInARow + 1 : 0;
         wasCancelled = false;
         isOwed = false;

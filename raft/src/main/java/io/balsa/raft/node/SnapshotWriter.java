@@ -27,8 +27,9 @@ final class SnapshotWriter implements Task {
      * A state that was cut.
      *
      * @param isEarly see {@link Input.SnapshotTaken}
+     * @param isRetry whether the attempt before it was cancelled for retaining too much
      */
-    record Cut(StateMachine.Snapshot state, SnapshotMetadata metadata, boolean isEarly) {}
+    record Cut(StateMachine.Snapshot state, SnapshotMetadata metadata, boolean isEarly, boolean isRetry) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -88,9 +89,10 @@ final class SnapshotWriter implements Task {
         return retainedBytes() > maxRetainedBytes;
     }
 
-    /** Whether the applier will soon have to wait for this writer, if commands keep coming. */
+    /** Whether the applier will soon have to wait for this writer, if commands keep coming. A retry leaves more for those in flight. */
     boolean retainsMuch() {
-        return retainedBytes() > maxRetainedBytes / 4 * 3;
+        Cut cut = waiting.get();
+        return cut != null && cut.state().retainedBytes() > maxRetainedBytes / 4 * (cut.isRetry() ? 1 : 3);
     }
 
     /**

@@ -155,7 +155,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void aSnapshotThatHoldsEntriesIsNotCancelledWhenTheLogIsFull() {
+    void aLeaderWithAFullLogCancelsASnapshotThatHoldsKeepAlivesAndFinishesTheNext() {
         SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
         node.writes = false;
         for (int i = 0; i < 300; i++) {
@@ -163,9 +163,14 @@ class LogRetentionTest {
         }
         node.machine.retainedPerEntry = MIB;
         assertThat(node.propose(new byte[1], true)).isNull();
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 4; i++) {
             node.pass(100);
         }
+        node.writeOnce();
+        node.run();
+        assertThat(node.parts.applier.lastApplied()).isEqualTo(log.lastIndex());
+        assertThat(snapshots.published()).isZero();
+        assertThat(node.propose(VALUE, false)).isInstanceOf(ClientResponse.Busy.class);
         node.writeOnce();
         assertThat(snapshots.published()).isEqualTo(1);
     }

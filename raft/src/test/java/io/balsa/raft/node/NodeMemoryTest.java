@@ -93,7 +93,7 @@ class NodeMemoryTest {
 
     @Test
     void aSnapshotThatHoldsEntriesBrieflyIsFinished() {
-        holdEntries(leaderWithASlowWriter(), 1_500);
+        holdEntries(leaderWithASlowWriter(), 200);
         assertThat(snapshots.published()).isEqualTo(1);
     }
 
@@ -102,7 +102,7 @@ class NodeMemoryTest {
     void aSnapshotThatHoldsEntriesTooLongIsTakenAgainAfterThem(boolean wrapsFailures) {
         SteppedNode node = leaderWithASlowWriter();
         node.machine.wrapsFailures = wrapsFailures;
-        holdEntries(node, 2_500);
+        holdEntries(node, 400);
         assertThat(snapshots.published()).isZero();
         assertThat(node.parts.applier.lastApplied()).isEqualTo(log.lastIndex());
         node.writeOnce();
@@ -110,16 +110,46 @@ class NodeMemoryTest {
     }
 
     @Test
-    void underSteadyOverwritesEveryThirdSnapshotIsFinished() {
+    void aLeaderCancelsEverySnapshotThatHoldsKeepAlives() {
         SteppedNode node = leaderWithASlowWriter();
-        for (int finished = 0; finished < 2; finished++) {
-            holdEntries(node, 2_500);
-            holdEntries(node, 2_500);
-            assertThat(snapshots.published()).isEqualTo(finished);
-            holdEntries(node, 2_500);
-            assertThat(snapshots.published()).isEqualTo(finished + 1);
-            node.parts.applier.takeSnapshot();
+        for (int attempt = 0; attempt < 5; attempt++) {
+            holdEntries(node, 400);
+            assertThat(node.parts.applier.lastApplied()).isEqualTo(log.lastIndex());
+            assertThat(snapshots.published()).isZero();
+        }
+    }
+
+    @Test
+    void duringTheNextAttemptALeaderRejectsCommandsEarlier() {
+        SteppedNode node = leaderWithASlowWriter();
+        holdEntries(node, 400);
+        node.machine.retainedPerEntry = 100_000;
+        for (int i = 0; i < 100; i++) {
+            node.propose(SMALL, false);
+        }
+        MemoryShare share = node.budget.share(MemoryBudget.Use.SNAPSHOTS);
+        assertThat(share.usedBytes()).isBetween(share.limitBytes() / 8, share.limitBytes() / 4);
+        node.writeOnce();
+        assertThat(snapshots.published()).isEqualTo(1);
+    }
+
+    @Test
+    void underSteadyOverwritesAFollowerFinishesEveryThirdSnapshot() {
+        SteppedNode node = SteppedNode.follower(new CompactionPolicy(1 << 20, 100, 0), log, snapshots);
+        node.writes = false;
+        node.machine.stateBytes = 1_000;
+        node.machine.retainedPerEntry = 1 << 20;
+        while (node.machine.openSnapshots == 0) {
+            node.replicate(SMALL);
+        }
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            for (int i = 0; i < 35; i++) {
+                node.replicate(SMALL);
+                node.pass(100);
+            }
+            node.writeOnce();
             node.run();
+            assertThat(snapshots.published()).isEqualTo(attempt / 3);
         }
     }
 

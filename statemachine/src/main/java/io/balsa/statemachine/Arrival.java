@@ -3,7 +3,7 @@ package io.balsa.statemachine;
 import io.balsa.raft.core.Invariant;
 
 /** One party at a barrier. It waits, or it has passed and its client has not acknowledged that yet. */
-final class Arrival extends Chain.Link {
+final class Arrival {
     private final Barrier barrier;
     private final LiveSession session;
     private final long holder;

@@ -18,7 +18,7 @@ final class BarrierTable {
     /** The heap of a barrier without its name and its arrivals. */
     private static final int BARRIER_HEAP_BYTES = 250;
 
-    private static final int ARRIVAL_HEAP_BYTES = 200;
+    private static final int ARRIVAL_HEAP_BYTES = 232;
 
     private final StateMachineLimits limits;
     private final Checks checks;
@@ -94,9 +94,13 @@ final class BarrierTable {
                 : Results.left(BarrierLeft.Kind.LEFT, 0);
     }
 
-    /** Removes the arrivals of a session. */
-    void sessionEnded(LiveSession session) {
-        session.arrivals().forEach(this::remove);
+    /** Removes up to so many arrivals of a session, and returns their number. */
+    long sessionEnded(LiveSession session, long maxCount) {
+        long count = 0;
+        for (; count < maxCount && !session.arrivals().isEmpty(); count++) {
+            remove(session.arrivals().first());
+        }
+        return count;
     }
 
     private void add(Barrier barrier) {
@@ -107,7 +111,7 @@ final class BarrierTable {
     private void add(Arrival arrival, int parties) {
         byName.beforeChange(arrival.barrier().name());
         arrival.barrier().add(arrival, parties);
-        arrival.session().claims().link(arrival);
+        arrival.session().add(arrival);
         arrivalCount++;
     }
 
@@ -115,7 +119,7 @@ final class BarrierTable {
         Barrier barrier = arrival.barrier();
         byName.beforeChange(barrier.name());
         barrier.remove(arrival);
-        arrival.session().claims().unlink(arrival);
+        arrival.session().remove(arrival);
         arrivalCount--;
         if (barrier.isEmpty()) {
             byName.remove(barrier.name(), barrier);

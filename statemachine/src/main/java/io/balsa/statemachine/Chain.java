@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
 import java.util.AbstractCollection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
@@ -48,6 +49,14 @@ final class Chain<T extends Chain.Link> extends AbstractCollection<T> {
         element.previous = null;
         element.next = null;
         size--;
+    }
+
+    /** Sorts the elements, and keeps the order of equal ones. */
+    void sort(Comparator<T> order) {
+        for (T element : stream().sorted(order).toList()) {
+            unlink(element);
+            link(element);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.statemachine.operation.OperationTraits;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.ReleaseLock;
@@ -31,10 +32,8 @@ final class CommandExecutor {
     byte[] execute(byte[] payload) {
         try {
             Command command = parse(payload);
-            if (SessionlessCommands.contain(command)) {
-                state.access().check(command, payload);
-                state.parts().requireUnlocked(command);
-                return SessionlessCommands.execute(command, state).toByteArray();
+            if (isSessionless(command)) {
+                return run(command, payload, null).toByteArray();
             }
             if (!command.hasOpenSession() && !command.hasInNewSession()) {
                 return executeOnce(command, payload, sessionOf(command));
@@ -51,6 +50,26 @@ final class CommandExecutor {
             return result;
         } catch (Refused refused) {
             return Results.refused(refused).toByteArray();
+        }
+    }
+
+    /**
+     * No result of such a command is kept, so it is executed each time that it comes, and its client sends it once. It has a format of its own,
+     * because older servers would reject it, and then have another state than this one.
+     */
+    private static boolean isSessionless(Command command) {
+        return command.getVersion() >= FormatVersions.WITHOUT_SESSION
+                && command.getSession() == 0
+                && !command.hasOpenSession()
+                && !command.hasInNewSession();
+    }
+
+    private static void checkSessionless(Command command) throws Refused {
+        if (command.getSequence() != 0 || command.getAcknowledged() != 0) {
+            throw Refused.invalid("a command without a session has no sequence numbers");
+        }
+        if (OperationTraits.of(command.getOperationCase()).needsSession()) {
+            throw Refused.invalid("a command that needs a session");
         }
     }
 
@@ -157,10 +176,14 @@ final class CommandExecutor {
         };
     }
 
+    /** @param session of the command, or null */
     private Result run(Command command, byte[] payload, LiveSession session) {
         try {
             state.access().check(command, payload);
             state.parts().requireUnlocked(command);
+            if (session == null) {
+                checkSessionless(command);
+            }
             return switch (command.getOperationCase()) {
                 case KEEP_ALIVE -> Results.DONE;
                 case CLOSE_SESSION -> close(session);
@@ -179,7 +202,7 @@ final class CommandExecutor {
                 case ARRIVE_AT_BARRIER -> state.barriers().arrive(session, command.getArriveAtBarrier());
                 case LEAVE_BARRIER -> state.barriers().leave(session, command.getLeaveBarrier());
                 case CHANGE_ACCESS -> state.access().change(command.getChangeAccess());
-                case TRANSACT -> state.transactions().execute(Optional.of(session), command.getTransact());
+                case TRANSACT -> state.transactions().execute(Optional.ofNullable(session), command.getTransact());
                 case PREPARE_PART -> state.groupTransactions().prepare(command);
                 case COMMIT_PARTS -> state.groupTransactions().commit(session, command);
                 case FINISH_PARTS -> state.groupTransactions().finish(command);
@@ -204,7 +227,7 @@ final class CommandExecutor {
     }
 
     private Result close(LiveSession session) {
-        state.end(session);
+        state.expiry().end(session);
         return Results.DONE;
     }
 }

@@ -1,8 +1,6 @@
 package io.balsa.statemachine;
 
-import io.balsa.raft.port.StateMachine;
-
-/** The whole replicated state. Ends sessions, locks and waits at their deadlines. */
+/** The whole replicated state. */
 final class CoordinationState {
     private final ReplicatedClock clock;
     private final Deadlines deadlines = new Deadlines();
@@ -16,6 +14,7 @@ final class CoordinationState {
     private final AccessTable access;
     private final TransactionExecutor transactions;
     private final PartExecutor groupTransactions;
+    private final Expiry expiry;
 
     /** See {@link #usedFormat}. */
     private int usedFormat;
@@ -32,6 +31,7 @@ final class CoordinationState {
         access = new AccessTable(limits, clock, deadlines);
         transactions = new TransactionExecutor(limits, this);
         groupTransactions = new PartExecutor(limits, this, parkedReads);
+        expiry = new Expiry(limits, this);
     }
 
     /** The state before the first entry. */
@@ -56,44 +56,6 @@ final class CoordinationState {
     /** The newest format of all commands so far; 0 while every released version knows them all. */
     int usedFormat() {
         return usedFormat;
-    }
-
-    /** Ends everything whose deadline has come by the replicated clock, in the order of deadlines. */
-    void expireDue() {
-        boolean hasTokenExpired = false;
-        while (deadlines.isDue(clock.millis())) {
-            Expiring due = deadlines.removeFirst();
-            hasTokenExpired |= due.kind() == Expiring.Kind.TOKEN;
-            switch (due.kind()) {
-                case SESSION -> end((LiveSession) due);
-                case LOCK -> locks.expire((Holding) due);
-                case WAITER -> locks.expire((Waiter) due);
-                case TOKEN -> access.expire((LiveToken) due);
-            }
-        }
-        if (hasTokenExpired) {
-            access.tokensExpired();
-        }
-        // Nothing else ends with these, so they may come last.
-        while (sessions.lingering().isDue(clock.millis())) {
-            end((LiveSession) sessions.lingering().removeFirst());
-        }
-        keyValues.expireDue();
-    }
-
-    /** The earliest deadline, or {@link StateMachine#NO_DEADLINE}. */
-    long nextDeadlineMillis() {
-        return Math.min(
-                Math.min(deadlines.earliestMillis(), sessions.lingeringUntilMillis()), keyValues.nextDeadlineMillis());
-    }
-
-    /** Ends a session with its locks, services, arrivals and values. */
-    void end(LiveSession session) {
-        sessions.remove(session);
-        locks.sessionEnded(session);
-        services.sessionEnded(session);
-        barriers.sessionEnded(session);
-        keyValues.sessionEnded(session);
     }
 
     /** Estimates the heap of the state. */
@@ -126,6 +88,10 @@ final class CoordinationState {
 
     Deadlines deadlines() {
         return deadlines;
+    }
+
+    Expiry expiry() {
+        return expiry;
     }
 
     SessionTable sessions() {

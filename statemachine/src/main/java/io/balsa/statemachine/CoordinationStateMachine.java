@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
  * The state machine of Balsa: clock, sessions, locks, services, key-values, counters and barriers. The commands and queries
  * are described in {@code balsa/state.proto}.
  *
- * <p>Each log entry takes the same steps. The clock advances to the time of the entry. Everything with an earlier deadline
- * ends. The command is executed, unless it was executed before. Free locks are granted to waiters. Parked reads that now
+ * <p>Each log entry takes the same steps. The clock advances to the time of the entry. What has an earlier deadline
+ * ends ({@link Expiry}). The command is executed, unless it was executed before. Free locks are granted to waiters. Parked reads that now
  * have an answer get it.
  */
 public final class CoordinationStateMachine implements StateMachine {
@@ -108,7 +108,7 @@ public final class CoordinationStateMachine implements StateMachine {
     @Override
     public byte[] apply(LogEntry entry) {
         state.clock().advanceTo(entry);
-        state.expireDue();
+        state.expiry().expireDue();
         byte[] result = entry.type() == EntryType.COMMAND ? commands.execute(entry.payload()) : NO_RESULT;
         state.locks().grantFreed();
         // Before any client has an answer of this entry.
@@ -191,7 +191,7 @@ public final class CoordinationStateMachine implements StateMachine {
 
     @Override
     public long nextDeadlineMillis() {
-        return state.nextDeadlineMillis();
+        return state.expiry().nextDeadlineMillis();
     }
 
     /**

@@ -53,6 +53,11 @@ final class Deadlines {
         return size > 0 && heap[0].deadlineMillis() <= nowMillis;
     }
 
+    /** Whether its first element ends before all elements of the other. */
+    boolean startsBefore(Deadlines other) {
+        return size > 0 && (other.size == 0 || heap[0].endsBefore(other.heap[0]));
+    }
+
     /** Removes the element with the earliest deadline. There must be one. */
     Expiring removeFirst() {
         Invariant.check(size > 0, "there is a deadline to remove");

@@ -31,6 +31,11 @@ abstract class Expiring extends Chain.Link {
         return id;
     }
 
+    /** The index of the entry from which it has existed in this form. */
+    long sinceIndex() {
+        return id;
+    }
+
     final long deadlineMillis() {
         return deadlineMillis;
     }

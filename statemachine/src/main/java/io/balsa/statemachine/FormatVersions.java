@@ -2,6 +2,7 @@ package io.balsa.statemachine;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.balsa.statemachine.operation.OperationTraits;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.CommandOrBuilder;
@@ -111,25 +112,17 @@ public final class FormatVersions {
         if (command.hasInNewSession() || command.getReleaseLock().getEndsSession()) {
             return WITH_LEASES;
         }
-        return switch (command.getOperationCase()) {
-            case ACQUIRE_LOCK -> isNewerThanFirst(command.getAcquireLock()) ? SECOND : FIRST;
-            case UPDATE_COUNTER, ARRIVE_AT_BARRIER, LEAVE_BARRIER -> SECOND;
-            case REPORT_CHECK -> THIRD;
-            case CHANGE_ACCESS -> WITH_USERS;
-            case PUT -> command.getPut().hasLifetime() ? WITH_TRANSACTIONS : FIRST;
-            case COMPARE_AND_SET -> command.getCompareAndSet().hasLifetime() ? WITH_TRANSACTIONS : FIRST;
-            case DELETE_KEYS,
-                    TRANSACT,
-                    PREPARE_PART,
-                    COMMIT_PARTS,
-                    FINISH_PARTS,
-                    SETTLE_TRANSACTION,
-                    FORGET_TRANSACTIONS,
-                    IDENTIFY_GROUP,
-                    USE_FORMAT -> WITH_TRANSACTIONS;
-            case REGISTER_SERVICE -> isNewerThanFirst(command.getRegisterService()) ? THIRD : FIRST;
-            default -> FIRST;
-        };
+        if ((command.hasPut() && command.getPut().hasLifetime())
+                || (command.hasCompareAndSet() && command.getCompareAndSet().hasLifetime())) {
+            return WITH_TRANSACTIONS;
+        }
+        if (command.hasRegisterService() && isNewerThanFirst(command.getRegisterService())) {
+            return THIRD;
+        }
+        if (command.hasAcquireLock() && isNewerThanFirst(command.getAcquireLock())) {
+            return SECOND;
+        }
+        return OperationTraits.of(command.getOperationCase()).format();
     }
 
     private static boolean isNewerThanFirst(AcquireLock acquire) {

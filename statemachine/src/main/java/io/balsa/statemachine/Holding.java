@@ -36,6 +36,11 @@ final class Holding extends Expiring {
         return lock.name();
     }
 
+    @Override
+    long sinceIndex() {
+        return token;
+    }
+
     LiveSession session() {
         return session;
     }

@@ -284,12 +284,8 @@ final class KeyValueStore {
         }
     }
 
-    /**
-     * Deletes the values whose time is over, in the order of their deadlines. If there are too many for one entry, the next one deletes
-     * the others. The leader writes it at once, because of {@link #nextDeadlineMillis}. Also trims the history, since every entry calls this.
-     */
+    /** Deletes the values whose time is over, in the order of their deadlines. If there are too many for one entry, the rest stays due. */
     void expireDue() {
-        table.trimHistory(clock.index());
         long most = limits.of(StateLimit.KEYS_DELETED_AT_ONCE);
         for (int ended = 0; ended < most && nextDeadlineMillis() <= clock.millis(); ended++) {
             end(byDeadline.first(), KeyEvent.Kind.EXPIRED);

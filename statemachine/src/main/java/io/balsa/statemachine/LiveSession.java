@@ -2,27 +2,36 @@ package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /** An open session: its client, its deadline, and the locks, waits, services, arrivals and values that end with it. */
 final class LiveSession extends Expiring {
+    private static final Comparator<EndingValue> BY_KEY = Comparator.comparing(KeyValue::key, Arrays::compareUnsigned);
+    private static final Comparator<Arrival> BY_BARRIER = Comparator.<Arrival, String>comparing(
+                    arrival -> arrival.barrier().name())
+            .thenComparingLong(Arrival::holder);
+
+    /** 0 while the session is ending, also in snapshots. */
     private long ttlMillis;
+
     private final ByteString nonce;
     private final String clientName;
     private String owner;
     private final DuplicateTable results;
     private long undoneThrough;
 
-    private final Chain<Chain.Link> claims = new Chain<>();
+    private final Chain<Expiring> claims = new Chain<>();
 
-    /** The registrations and values that end with the session. Null while empty, as in most sessions. A linked set has the same order on every server. */
-    private Set<Object> belongings;
+    // Null while empty, as in most sessions. They are sorted, since a restored server got their elements in another
+    // order.
+    private NavigableSet<EndingValue> values;
+    private NavigableSet<ServiceKey> services;
+    private NavigableSet<Arrival> arrivals;
 
-    private int valueCount;
     private boolean lingers;
 
     /**
@@ -44,6 +53,15 @@ final class LiveSession extends Expiring {
 
     void shortenTtl(long mostMillis) {
         ttlMillis = Math.min(ttlMillis, mostMillis);
+    }
+
+    /** Whether it has ended for its client, and {@link Expiry} has yet to end some of what it owns. */
+    boolean isEnding() {
+        return ttlMillis == 0;
+    }
+
+    void beginToEnd() {
+        ttlMillis = 0;
     }
 
     /** Whether it only waits for late copies of its commands. This is not in snapshots, since its deadline stays the same. */
@@ -85,65 +103,78 @@ final class LiveSession extends Expiring {
         undoneThrough = Math.max(undoneThrough, number);
     }
 
-    /** The holders, waiters and arrivals that end with the session. */
-    Chain<Chain.Link> claims() {
+    /** The holders and waiters that end with the session, in the order of {@link Expiring#sinceIndex}. */
+    Chain<Expiring> claims() {
         return claims;
     }
 
-    /** @param belonging a registration or value that ends with the session */
-    void add(Object belonging) {
-        if (belongings == null) {
-            belongings = new LinkedHashSet<>(2);
-        }
-        if (belongings.add(belonging) && belonging instanceof EndingValue) {
-            valueCount++;
-        }
+    void add(EndingValue value) {
+        values = with(values, value, BY_KEY);
     }
 
-    void remove(Object belonging) {
-        if (belongings == null || !belongings.remove(belonging)) {
-            return;
-        }
-        valueCount -= belonging instanceof EndingValue ? 1 : 0;
-        belongings = belongings.isEmpty() ? null : belongings;
+    void add(ServiceKey service) {
+        services = with(services, service, Comparator.naturalOrder());
+    }
+
+    void add(Arrival arrival) {
+        arrivals = with(arrivals, arrival, BY_BARRIER);
+    }
+
+    void remove(EndingValue value) {
+        values = without(values, value);
+    }
+
+    void remove(ServiceKey service) {
+        services = without(services, service);
+    }
+
+    void remove(Arrival arrival) {
+        arrivals = without(arrivals, arrival);
     }
 
     /** Whether nothing would end with the session. */
     boolean hasNothing() {
-        return belongings == null && claims.isEmpty();
+        return values == null && services == null && arrivals == null && claims.isEmpty();
     }
 
     int valueCount() {
-        return valueCount;
+        return values == null ? 0 : values.size();
     }
 
-    /** By key: a restored session has them in another order than they came. */
+    /** By key; a copy. */
     List<EndingValue> values() {
-        return all(belongings, EndingValue.class).stream()
-                .sorted(Comparator.comparing(KeyValue::key, Arrays::compareUnsigned))
-                .toList();
+        return values == null ? List.of() : List.copyOf(values);
     }
 
     List<Holding> holdings() {
-        return all(claims, Holding.class);
+        return claimsOf(Holding.class);
     }
 
     List<Waiter> waiters() {
-        return all(claims, Waiter.class);
+        return claimsOf(Waiter.class);
     }
 
-    List<ServiceKey> services() {
-        return all(belongings, ServiceKey.class);
+    /** By name and id; for reading only. */
+    NavigableSet<ServiceKey> services() {
+        return services == null ? Collections.emptyNavigableSet() : services;
     }
 
-    List<Arrival> arrivals() {
-        return all(claims, Arrival.class);
+    /** By barrier and holder; for reading only. */
+    NavigableSet<Arrival> arrivals() {
+        return arrivals == null ? Collections.emptyNavigableSet() : arrivals;
     }
 
-    /** A copy, since ending them changes the original. */
-    private static <T> List<T> all(Collection<?> among, Class<T> kind) {
-        return among == null || among.isEmpty()
-                ? List.of()
-                : among.stream().filter(kind::isInstance).map(kind::cast).toList();
+    private <T> List<T> claimsOf(Class<T> kind) {
+        return claims.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private static <T> NavigableSet<T> with(NavigableSet<T> set, T element, Comparator<? super T> order) {
+        NavigableSet<T> result = set == null ? new TreeSet<>(order) : set;
+        result.add(element);
+        return result;
+    }
+
+    private static <T> NavigableSet<T> without(NavigableSet<T> set, T element) {
+        return set == null || (set.remove(element) && set.isEmpty()) ? null : set;
     }
 }

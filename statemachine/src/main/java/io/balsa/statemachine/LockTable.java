@@ -316,10 +316,29 @@ final class LockTable {
         giveUp(waiter);
     }
 
-    /** Releases the locks of a session and ends its waits. */
-    void sessionEnded(LiveSession session) {
-        session.waiters().forEach(this::giveUp);
-        session.holdings().forEach(this::free);
+    /**
+     * Releases the oldest locks of a session and ends its oldest waits. Those of one entry end together, also beyond the maximum, since snapshots
+     * do not keep their order.
+     *
+     * @return their number
+     */
+    long sessionEnded(LiveSession session, long maxCount) {
+        long count = 0;
+        long lastIndex = -1;
+        // The iterator has moved on when it returns an element, so that one may be removed.
+        for (Expiring claim : session.claims()) {
+            if (count >= maxCount && claim.sinceIndex() != lastIndex) {
+                break;
+            }
+            count++;
+            lastIndex = claim.sinceIndex();
+            if (claim instanceof Holding holding) {
+                free(holding);
+            } else {
+                giveUp((Waiter) claim);
+            }
+        }
+        return count;
     }
 
     private void free(Holding holding) {

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 final class ReplicatedClock {
     private long index;
     private long millis;
+    private long previousMillis;
     private LongSupplier idleMillis = () -> 0;
 
     ReplicatedClock(long index, long millis) {
@@ -29,6 +30,7 @@ final class ReplicatedClock {
         Invariant.check(
                 entry.timeMillis() >= millis, "the stamp %d of an entry is not before %d", entry.timeMillis(), millis);
         index = entry.index();
+        previousMillis = millis;
         millis = entry.timeMillis();
     }
 
@@ -40,6 +42,11 @@ final class ReplicatedClock {
     /** The time of this entry in milliseconds. */
     long millis() {
         return millis;
+    }
+
+    /** The time of the entry before the one that is applied now. */
+    long previousMillis() {
+        return previousMillis;
     }
 
     /** @param newIdleMillis the time since this server applied an entry */

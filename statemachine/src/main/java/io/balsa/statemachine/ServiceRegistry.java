@@ -9,7 +9,6 @@ import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.ServiceEvent;
 import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.SnapshotRecord;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -173,21 +172,20 @@ final class ServiceRegistry {
         return Results.deregistered(true);
     }
 
-    /** Removes the instances of a session. */
-    void sessionEnded(LiveSession session) {
-        List<ServiceKey> keys = new ArrayList<>(session.services());
-        keys.sort(null);
-        for (ServiceKey key : keys) {
+    /** Removes up to so many instances of a session, and returns their number. */
+    long sessionEnded(LiveSession session, long maxCount) {
+        long count = 0;
+        for (; count < maxCount && !session.services().isEmpty(); count++) {
+            ServiceKey key = session.services().first();
             RegisteredService registered = services.get(key);
-            services.remove(key);
-            subtract(registered);
+            unlink(key, registered);
             tell(ServiceEvent.Kind.EXPIRED, registered);
         }
+        return count;
     }
 
     private void link(ServiceKey key, RegisteredService registered) {
-        LiveSession session = sessions.find(registered.getSession());
-        Invariant.check(session != null, "a service is registered under an open session");
+        LiveSession session = sessions.owner(registered.getSession());
         services.put(key, registered);
         session.add(key);
         bytes += registered.getInstance().getSerializedSize();
@@ -195,8 +193,7 @@ final class ServiceRegistry {
     }
 
     private void unlink(ServiceKey key, RegisteredService registered) {
-        LiveSession session = sessions.find(registered.getSession());
-        Invariant.check(session != null, "a service is registered under an open session");
+        LiveSession session = sessions.owner(registered.getSession());
         services.remove(key);
         session.remove(key);
         subtract(registered);

@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Stores the open sessions and moves their deadlines. {@link CoordinationState} ends a session together with its locks and services.
+ * Stores the open sessions and moves their deadlines. {@link Expiry} ends a session together with its locks and services.
  */
 final class SessionTable {
     private static final int NONCE_BYTES = 16;
@@ -100,7 +100,9 @@ final class SessionTable {
 
     private void add(LiveSession session, long deadlineMillis) {
         Invariant.check(byId.put(session.id(), session) == null, "a session id is used once");
-        Invariant.check(byNonce.put(session.nonce(), session) == null, "open sessions have different nonces");
+        Invariant.check(
+                session.isEnding() || byNonce.put(session.nonce(), session) == null,
+                "open sessions have different nonces");
         deadlines.put(session, deadlineMillis);
         nameHeapBytes += nameHeapBytesOf(session);
     }
@@ -113,7 +115,15 @@ final class SessionTable {
 
     /** The open session with this id, or null. */
     LiveSession find(long id) {
-        return byId.get(id);
+        LiveSession session = byId.get(id);
+        return session == null || session.isEnding() ? null : session;
+    }
+
+    /** The session that owns a lock, an instance, an arrival or a value. It may be ending. */
+    LiveSession owner(long id) {
+        LiveSession session = byId.get(id);
+        Invariant.check(session != null, "the session of a lock, an instance, an arrival or a value exists");
+        return session;
     }
 
     /** Gives an owner to a session that has none. */
@@ -169,12 +179,27 @@ final class SessionTable {
         return earliest == StateMachine.NO_DEADLINE ? earliest : earliest + LAST_RETRY_MILLIS;
     }
 
+    /** Closes a session to its client, and leaves it overdue, since it still owns something. */
+    void endLater(LiveSession session) {
+        byId.beforeChange(session.id());
+        close(session);
+        deadlines.put(session, Math.min(session.deadlineMillis(), clock.millis()));
+    }
+
     void remove(LiveSession session) {
         Invariant.check(byId.remove(session.id(), session), "a session ends once");
-        byNonce.remove(session.nonce());
-        (session.lingers() ? lingering : deadlines).remove(session);
+        close(session);
         nameHeapBytes -= nameHeapBytesOf(session);
-        session.results().clear();
+    }
+
+    private void close(LiveSession session) {
+        if (!session.isEnding()) {
+            byNonce.remove(session.nonce());
+            session.results().clear();
+            session.beginToEnd();
+        }
+        (session.lingers() ? lingering : deadlines).remove(session);
+        session.lingers(false);
     }
 
     /** The bytes of the results of all sessions. */

@@ -33,6 +33,7 @@ public enum StateLimit {
     SESSION_RESULTS(1024), // results of one session that the client has not acknowledged
     SESSION_RESULT_BYTES(4L << 20), // the same in bytes; commands that only free something may exceed it
     ALL_RESULT_BYTES(256L << 20), // the same for all sessions together
+    ENDED_AT_ONCE(10_000), // sessions, locks, waits, instances and arrivals in one step of expiry
 
     // Locks.
     LOCKS(1_000_000), // held locks

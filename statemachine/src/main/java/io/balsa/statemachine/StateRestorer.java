@@ -13,6 +13,7 @@ import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.SnapshotResult;
 import io.balsa.statemachine.proto.SnapshotSession;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Builds the state from the records of a snapshot, in their order. */
@@ -124,14 +125,14 @@ final class StateRestorer {
     }
 
     private LiveSession session(long id) {
-        LiveSession session = state.sessions().find(id);
-        Invariant.check(session != null, "the session of a lock, an arrival or a value is open");
-        return session;
+        return state.sessions().owner(id);
     }
 
     CoordinationState finished() {
         Invariant.check(state != null, "a snapshot has a head");
         state.access().restored();
+        state.sessions().all().forEach(session -> session.claims()
+                .sort(Comparator.comparingLong(Expiring::sinceIndex)));
         return state;
     }
 }

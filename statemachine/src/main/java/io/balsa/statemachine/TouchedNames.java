@@ -28,7 +28,26 @@ interface TouchedNames {
             case TRANSACT -> of(command.getTransact(), names);
             case PREPARE_PART -> of(command.getPreparePart().getPart(), names);
             case COMMIT_PARTS -> of(command.getCommitParts().getPart(), names);
-            default -> {}
+            // No default: an operation that is missing here would ignore the locks of prepared transactions.
+            case OPEN_SESSION,
+                    KEEP_ALIVE,
+                    CLOSE_SESSION,
+                    ACQUIRE_LOCK,
+                    RENEW_LOCK,
+                    RELEASE_LOCK,
+                    CANCEL_ACQUIRE,
+                    REGISTER_SERVICE,
+                    DEREGISTER_SERVICE,
+                    REPORT_CHECK,
+                    ARRIVE_AT_BARRIER,
+                    LEAVE_BARRIER,
+                    CHANGE_ACCESS,
+                    FINISH_PARTS,
+                    SETTLE_TRANSACTION,
+                    FORGET_TRANSACTIONS,
+                    IDENTIFY_GROUP,
+                    USE_FORMAT,
+                    OPERATION_NOT_SET -> {}
         }
     }
 
@@ -63,7 +82,7 @@ interface TouchedNames {
                 GetCounter counter = action.getGetCounter();
                 names.counter(new CounterKey(counter.getKind(), counter.getName()), false);
             }
-            default -> {}
+            case ACQUIRE_LOCK, RELEASE_LOCK, REGISTER_SERVICE, DEREGISTER_SERVICE, ACTION_NOT_SET -> {}
         }
     }
 

@@ -11,8 +11,9 @@ class StateLimitTest {
     @Test
     void valuesAreThoseOfTheReleasedVersions() {
         assertThat(Arrays.stream(StateLimit.values()).collect(Collectors.toMap(StateLimit::name, StateLimit::value)))
-                .hasSize(48)
+                .hasSize(49)
                 .containsEntry("SHORTEST_TTL_MILLIS", 100L)
+                .containsEntry("ENDED_AT_ONCE", 10_000L)
                 .containsEntry("LONGEST_TTL_MILLIS", 86_400_000L)
                 .containsEntry("LONGEST_WAIT_MILLIS", 86_400_000L)
                 .containsEntry("LONGEST_LIFETIME_MILLIS", 31_622_400_000L)

@@ -30,6 +30,7 @@ class StateMachineArchitectureTest {
                             ROOT,
                             ROOT + ".proto",
                             ROOT + ".access",
+                            ROOT + ".operation",
                             "io.balsa.raft.core",
                             "io.balsa.raft.port",
                             "com.google.protobuf..",

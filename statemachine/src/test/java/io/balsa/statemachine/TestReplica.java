@@ -28,6 +28,7 @@ import io.balsa.statemachine.proto.LockState;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.UseFormat;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchLock;
 import io.balsa.statemachine.proto.WatchServices;
@@ -103,6 +104,15 @@ final class TestReplica {
 
     Result execute(Command command) {
         return execute(command.toByteArray());
+    }
+
+    /** Records a format, as a leader does once all members know it. */
+    TestReplica uses(int format) {
+        execute(Command.newBuilder()
+                .setVersion(format)
+                .setUseFormat(UseFormat.newBuilder().setFormat(format))
+                .build());
+        return this;
     }
 
     /** The next of a series of different nonces. */

@@ -12,6 +12,7 @@ import static io.balsa.statemachine.transaction.Transactions.counter;
 import static io.balsa.statemachine.transaction.Transactions.put;
 import static io.balsa.statemachine.transaction.Transactions.register;
 import static io.balsa.statemachine.transaction.Transactions.set;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.statemachine.StateLimit;
@@ -66,6 +67,22 @@ final class StateLimits {
                     .java((trial, limit) -> trial.fillTo(limit, WINDOW, "10000 keys", i -> trial.session()
                             .keyValues()
                             .putAsync(trial.name(i), new byte[1], Lifetime.session()))),
+            Limit.of("sessions, locks and instances that end in one step", StateLimit.ENDED_AT_ONCE)
+                    .java((trial, limit) -> {
+                        int steps = (int) limit / BATCH + 1;
+                        trial.acceptsAll(
+                                steps,
+                                1,
+                                step -> then(
+                                        trial,
+                                        BATCH,
+                                        i -> acquire(LockRequest.exclusive(trial.name(step * BATCH + i), HOUR))));
+                        trial.accepts(() -> trial.session().closeAsync());
+                        trial.accepts(() -> trial.newSession()
+                                .locks()
+                                .acquireAsync(trial.name(steps * BATCH - 1), HOUR, trial.timeout())
+                                .thenAccept(grant -> assertThat(grant).isPresent()));
+                    }),
             Limit.of("sessions", StateLimit.SESSIONS).java((trial, limit) -> fillWithSessions(trial)),
             Limit.of("held locks", StateLimit.LOCKS)
                     .java((trial, limit) -> trial.fill(

@@ -4,43 +4,30 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.balsa.raft.port.ClientRequest;
-import io.balsa.statemachine.proto.AcquireLock;
+import io.balsa.statemachine.operation.OperationTraits;
 import io.balsa.statemachine.proto.Action;
-import io.balsa.statemachine.proto.ArriveAtBarrier;
 import io.balsa.statemachine.proto.AwaitBarrier;
 import io.balsa.statemachine.proto.AwaitCounter;
 import io.balsa.statemachine.proto.AwaitLock;
-import io.balsa.statemachine.proto.CancelAcquire;
 import io.balsa.statemachine.proto.ChangeAccess;
 import io.balsa.statemachine.proto.Command;
-import io.balsa.statemachine.proto.CompareAndSet;
 import io.balsa.statemachine.proto.Condition;
 import io.balsa.statemachine.proto.CounterCondition;
-import io.balsa.statemachine.proto.Delete;
-import io.balsa.statemachine.proto.DeleteKeys;
-import io.balsa.statemachine.proto.DeregisterService;
 import io.balsa.statemachine.proto.GetBarrier;
 import io.balsa.statemachine.proto.GetCounter;
 import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.GetLock;
 import io.balsa.statemachine.proto.KeyCondition;
 import io.balsa.statemachine.proto.KeysCondition;
-import io.balsa.statemachine.proto.LeaveBarrier;
 import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.ListLocks;
 import io.balsa.statemachine.proto.ListServices;
 import io.balsa.statemachine.proto.LockCondition;
-import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.Query;
-import io.balsa.statemachine.proto.RegisterService;
-import io.balsa.statemachine.proto.ReleaseLock;
-import io.balsa.statemachine.proto.RenewLock;
-import io.balsa.statemachine.proto.ReportCheck;
 import io.balsa.statemachine.proto.ServiceCondition;
 import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.Transacted;
-import io.balsa.statemachine.proto.UpdateCounter;
 import io.balsa.statemachine.proto.WatchKey;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchLock;
@@ -48,7 +35,6 @@ import io.balsa.statemachine.proto.WatchServices;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -73,11 +59,11 @@ public final class Demands {
 
     private static final String TRANSACTION = "txn";
 
-    /** Commands that need what their conditions and actions need, by their fields. */
-    private static final Map<Integer, String> TRANSACTIONS = Map.of(
-            Command.TRANSACT_FIELD_NUMBER, TRANSACTION,
-            Command.PREPARE_PART_FIELD_NUMBER, PREPARED,
-            Command.COMMIT_PARTS_FIELD_NUMBER, "txn commit");
+    /** Commands that need what their conditions and actions need. */
+    private static final Set<String> TRANSACTIONS = Set.of(
+            TRANSACTION,
+            PREPARED,
+            OperationTraits.of(Command.OperationCase.COMMIT_PARTS).text());
 
     private static final Demand UNKNOWN_COMMAND = new Demand("unknown command", "", ADMINISTER);
     private static final Demand UNKNOWN_QUERY = new Demand("unknown query", "", ADMINISTER);
@@ -101,39 +87,12 @@ public final class Demands {
     private record Operation(String text, Set<Right> rights, int... path) {}
 
     static {
-        command(Command.OPEN_SESSION_FIELD_NUMBER, "session open", EACH_USER);
-        command(Command.KEEP_ALIVE_FIELD_NUMBER, "session renew", EACH_USER);
-        command(Command.CLOSE_SESSION_FIELD_NUMBER, "session close", EACH_USER);
-        command(Command.ACQUIRE_LOCK_FIELD_NUMBER, "lock acquire", LOCK, AcquireLock.NAME_FIELD_NUMBER);
-        command(Command.RENEW_LOCK_FIELD_NUMBER, "lock renew", LOCK, RenewLock.NAME_FIELD_NUMBER);
-        command(Command.RELEASE_LOCK_FIELD_NUMBER, "lock release", LOCK, ReleaseLock.NAME_FIELD_NUMBER);
-        command(Command.CANCEL_ACQUIRE_FIELD_NUMBER, "lock cancel", LOCK, CancelAcquire.NAME_FIELD_NUMBER);
-        command(
-                Command.REGISTER_SERVICE_FIELD_NUMBER,
-                "service register",
-                REGISTER,
-                RegisterService.INSTANCE_FIELD_NUMBER,
-                ServiceInstance.NAME_FIELD_NUMBER);
-        command(
-                Command.DEREGISTER_SERVICE_FIELD_NUMBER,
-                "service deregister",
-                REGISTER,
-                DeregisterService.NAME_FIELD_NUMBER);
-        command(Command.REPORT_CHECK_FIELD_NUMBER, "service check", REGISTER, ReportCheck.NAME_FIELD_NUMBER);
-        command(Command.PUT_FIELD_NUMBER, "kv put", WRITE, Put.KEY_FIELD_NUMBER);
-        command(Command.DELETE_FIELD_NUMBER, "kv delete", WRITE, Delete.KEY_FIELD_NUMBER);
-        command(Command.COMPARE_AND_SET_FIELD_NUMBER, "kv cas", WRITE, CompareAndSet.KEY_FIELD_NUMBER);
-        command(Command.DELETE_KEYS_FIELD_NUMBER, "kv delete", WRITE, DeleteKeys.PREFIX_FIELD_NUMBER);
-        command(Command.UPDATE_COUNTER_FIELD_NUMBER, "counter change", WRITE, UpdateCounter.NAME_FIELD_NUMBER);
-        command(Command.ARRIVE_AT_BARRIER_FIELD_NUMBER, "barrier arrive", WRITE, ArriveAtBarrier.NAME_FIELD_NUMBER);
-        command(Command.LEAVE_BARRIER_FIELD_NUMBER, "barrier leave", WRITE, LeaveBarrier.NAME_FIELD_NUMBER);
-        command(Command.CHANGE_ACCESS_FIELD_NUMBER, "user change", ADMINISTER);
-        // The state machine lets only the user finish a transaction that has begun it, or an administrator.
-        command(Command.FINISH_PARTS_FIELD_NUMBER, "txn finish", EACH_USER);
-        command(Command.SETTLE_TRANSACTION_FIELD_NUMBER, "txn settle", EACH_USER);
-        command(Command.FORGET_TRANSACTIONS_FIELD_NUMBER, "txn forget", EACH_USER);
-        command(Command.IDENTIFY_GROUP_FIELD_NUMBER, "txn identify", EACH_USER);
-        TRANSACTIONS.forEach((field, text) -> command(field, text, EACH_USER));
+        for (Command.OperationCase operation : Command.OperationCase.values()) {
+            // Only servers send the one, and the other is none.
+            if (operation != Command.OperationCase.USE_FORMAT && operation != Command.OperationCase.OPERATION_NOT_SET) {
+                COMMANDS[operation.getNumber()] = operationOf(operation);
+            }
+        }
 
         query(Query.GET_LOCK_FIELD_NUMBER, "lock show", READ_LOCKS, GetLock.NAME_FIELD_NUMBER);
         query(Query.AWAIT_LOCK_FIELD_NUMBER, "lock await", READ_LOCKS, AwaitLock.NAME_FIELD_NUMBER);
@@ -175,8 +134,18 @@ public final class Demands {
         CONDITIONS[field] = new Operation(QUERIES[query].text, QUERIES[query].rights, name);
     }
 
-    private static void command(int field, String text, Set<Right> rights, int... path) {
-        COMMANDS[field] = new Operation(text, rights, path);
+    private static Operation operationOf(Command.OperationCase operation) {
+        OperationTraits traits = OperationTraits.of(operation);
+        int[] path = operation == Command.OperationCase.REGISTER_SERVICE
+                ? new int[] {traits.nameField(), ServiceInstance.NAME_FIELD_NUMBER}
+                : new int[] {traits.nameField()};
+        return switch (traits.permission()) {
+            case ANY_USER -> new Operation(traits.text(), EACH_USER);
+            case ADMINISTER -> new Operation(traits.text(), ADMINISTER);
+            case WRITE -> new Operation(traits.text(), WRITE, path);
+            case LOCK -> new Operation(traits.text(), LOCK, path);
+            case REGISTER -> new Operation(traits.text(), REGISTER, path);
+        };
     }
 
     private static void query(int field, String text, Set<Right> rights, int... path) {
@@ -207,7 +176,7 @@ public final class Demands {
     @SuppressWarnings("ReferenceEquality") // Both are constants of this class.
     public static Demand ofCommand(byte[] command) {
         Demand demand = read(command, COMMANDS, FIRST_OPERATION, UNKNOWN_COMMAND);
-        if (TRANSACTIONS.containsValue(demand.operation())) {
+        if (TRANSACTIONS.contains(demand.operation())) {
             return ofTransaction(command, demand.operation());
         }
         return demand.rights() == ADMINISTER && demand != UNKNOWN_COMMAND ? ofChange(command) : demand;

@@ -11,6 +11,8 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.StateSize;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.HeapUse;
+import io.balsa.statemachine.operation.OperationTraits;
+import io.balsa.statemachine.operation.OperationTraits.Quota;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Transact;
@@ -61,13 +63,6 @@ final class StateSizeLimit {
 
     /** For the results of some 15,000 commands that keep or release something. */
     private static final long UPKEEP_MARGIN_BYTES = 2 << 20;
-
-    private static final Set<Command.OperationCase> UPKEEP = Set.of(
-            Command.OperationCase.KEEP_ALIVE,
-            Command.OperationCase.RENEW_LOCK,
-            Command.OperationCase.RELEASE_LOCK,
-            Command.OperationCase.CANCEL_ACQUIRE,
-            Command.OperationCase.LEAVE_BARRIER);
 
     private final NodeId self;
     private final long ownMaxBytes;
@@ -179,7 +174,8 @@ final class StateSizeLimit {
         // A state that is far above a lowered limit is no flood.
         long bytes =
                 use.results() + Math.min(use.all() - use.results(), ceiling - MemoryBudget.resultBytes(limitBytes));
-        boolean isUpkeep = !operations.isEmpty() && UPKEEP.containsAll(operations);
+        boolean isUpkeep =
+                !operations.isEmpty() && operations.stream().allMatch(operation -> quotaOf(operation) == Quota.UPKEEP);
         return isUpkeep ? bytes > ceiling + UPKEEP_MARGIN_BYTES : bytes + pendingBytes > ceiling;
     }
 
@@ -187,9 +183,10 @@ final class StateSizeLimit {
     private static long allowedExcess(
             Set<Command.OperationCase> operations, boolean isSmall, long addedBytes, HeapUse use, long limitBytes) {
         return operations.stream()
-                .mapToLong(operation -> isWithinItsReserve(operation, addedBytes, use, limitBytes)
-                        ? excessWithinReserveOf(operation, limitBytes)
-                        : excessOf(operation, isSmall, limitBytes))
+                .map(StateSizeLimit::quotaOf)
+                .mapToLong(quota -> isWithinItsReserve(quota, addedBytes, use, limitBytes)
+                        ? excessWithinReserveOf(quota, limitBytes)
+                        : excessOf(quota, isSmall, limitBytes))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
@@ -228,60 +225,36 @@ final class StateSizeLimit {
         return group.isPresent() && group.get().node().status().role() == Role.LEADER;
     }
 
-    private static boolean isWithinItsReserve(
-            Command.OperationCase operation, long addedBytes, HeapUse use, long limitBytes) {
+    private static Quota quotaOf(Command.OperationCase operation) {
+        return OperationTraits.of(operation).quota();
+    }
+
+    private static boolean isWithinItsReserve(Quota quota, long addedBytes, HeapUse use, long limitBytes) {
         long used =
-                switch (operation) {
-                    case OPEN_SESSION -> use.sessions();
-                    case ACQUIRE_LOCK, ARRIVE_AT_BARRIER -> use.locks();
-                    case UPDATE_COUNTER -> use.counters();
-                    case REGISTER_SERVICE -> use.services();
-                    // Keys have no reserve.
-                    default -> limitBytes;
+                switch (quota) {
+                    case SESSIONS -> use.sessions();
+                    case LOCKS -> use.locks();
+                    case COUNTERS -> use.counters();
+                    case SERVICES -> use.services();
+                    // These have no reserve.
+                    case UPKEEP, EXEMPT, CHECKS, KEYS -> limitBytes;
                 };
         return used + addedBytes <= limitBytes / SHARE_OF_RESERVE;
     }
 
     /** Each change of an instance adds to the history of services, so these commands may take more than the instances' reserve. */
-    private static long excessWithinReserveOf(Command.OperationCase operation, long limitBytes) {
-        return operation == Command.OperationCase.REGISTER_SERVICE
-                ? MemoryBudget.reserveBytes(limitBytes)
-                : Long.MAX_VALUE;
+    private static long excessWithinReserveOf(Quota quota, long limitBytes) {
+        return quota == Quota.SERVICES ? MemoryBudget.reserveBytes(limitBytes) : Long.MAX_VALUE;
     }
 
     /** How far a command may exceed the limit. */
-    private static long excessOf(Command.OperationCase operation, boolean isSmall, long limitBytes) {
-        return switch (operation) {
-            case KEEP_ALIVE,
-                    CLOSE_SESSION,
-                    RENEW_LOCK,
-                    RELEASE_LOCK,
-                    CANCEL_ACQUIRE,
-                    LEAVE_BARRIER,
-                    DEREGISTER_SERVICE,
-                    DELETE,
-                    DELETE_KEYS,
-                    FINISH_PARTS,
-                    SETTLE_TRANSACTION,
-                    FORGET_TRANSACTIONS,
-                    IDENTIFY_GROUP,
-                    USE_FORMAT,
-                    // Users have a small limit of their own.
-                    CHANGE_ACCESS,
-                    OPERATION_NOT_SET -> Long.MAX_VALUE;
-            // It adds to the history of services.
-            case REPORT_CHECK -> MemoryBudget.reserveBytes(limitBytes);
-            case OPEN_SESSION -> limitBytes / SHARE_FOR_SESSIONS;
-            case REGISTER_SERVICE -> isSmall ? limitBytes / SHARE_FOR_SERVICES : 0;
-            case ACQUIRE_LOCK,
-                    ARRIVE_AT_BARRIER,
-                    UPDATE_COUNTER,
-                    PUT,
-                    COMPARE_AND_SET,
-                    // These count as what they have.
-                    TRANSACT,
-                    PREPARE_PART,
-                    COMMIT_PARTS -> isSmall ? limitBytes / SHARE_FOR_SMALL_COMMANDS : 0;
+    private static long excessOf(Quota quota, boolean isSmall, long limitBytes) {
+        return switch (quota) {
+            case UPKEEP, EXEMPT -> Long.MAX_VALUE;
+            case CHECKS -> MemoryBudget.reserveBytes(limitBytes);
+            case SESSIONS -> limitBytes / SHARE_FOR_SESSIONS;
+            case SERVICES -> isSmall ? limitBytes / SHARE_FOR_SERVICES : 0;
+            case LOCKS, COUNTERS, KEYS -> isSmall ? limitBytes / SHARE_FOR_SMALL_COMMANDS : 0;
         };
     }
 

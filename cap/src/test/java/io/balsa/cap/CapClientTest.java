@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -142,6 +143,7 @@ class CapClientTest {
     }
 
     @Test
+    @Tag("slow")
     void anInstanceLastsWithoutHeartbeatsAsLongAsItsClientHasChosen() {
         CapClient client = client(services.get("n1"));
         RegistryBackend patient = client.registry(Duration.ofHours(1));

@@ -22,9 +22,11 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("slow")
 class CapDiscoveryTest {
     private static final NodeId NODE = NodeId.of("n1");
 

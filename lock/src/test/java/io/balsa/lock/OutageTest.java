@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application's objects continue after an outage that ends its session. */
+@Tag("slow")
 class OutageTest {
     private static final Duration TTL = Duration.ofMinutes(10);
     private static final Duration WAIT = Duration.ofMinutes(1);

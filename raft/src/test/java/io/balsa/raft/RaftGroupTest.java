@@ -115,6 +115,7 @@ class RaftGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutAMajorityACommandFailsAtItsTimeoutWithTheReason() throws Exception {
         Members members = new Members("n1", "n2", "n3");
         RaftGroup<Words> survivor = start(members.builder("n1", data).state(Words::new));
@@ -253,6 +254,7 @@ class RaftGroupTest {
 
     /** At the leader and at a follower, with TLS and encrypted data. */
     @Test
+    @Tag("slow")
     void quickContinuationsMayWaitInEachMemberOfAnEncryptedGroup() throws Exception {
         TestCertificates certificates = TestCertificates.create(data, "authority");
         EncryptionKeys keys = EncryptionKeys.of(EncryptionKey.parse("%064x".formatted(1)));
@@ -455,6 +457,7 @@ class RaftGroupTest {
 
     @Test
     @Tag("case-38")
+    @Tag("slow")
     void aMemberThatLostItsDataComesBackAsItsMessageSays() throws Exception {
         Members members = new Members("n1", "n2", "n3");
         RaftGroup<Words> first = start(members.builder("n1", data).state(Words::new));

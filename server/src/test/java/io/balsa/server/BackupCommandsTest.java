@@ -139,6 +139,7 @@ class BackupCommandsTest {
     /** The sessions of the former cluster reach the new one at the same address. */
     @Test
     @Tag("case-67")
+    @Tag("slow")
     void aHolderOfTheFormerClusterIsRefusedAndTokensGrow() throws Exception {
         SessionOptions options =
                 SessionOptions.builder().ttl(Duration.ofMinutes(10)).build();

@@ -11,10 +11,12 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node at its limit of connections tells clients why, and still serves operators. */
+@Tag("slow")
 class FullNodeTest {
     @Test
     void clientsLearnTheLimitAndOperatorsGetIn(@TempDir Path temporary) {

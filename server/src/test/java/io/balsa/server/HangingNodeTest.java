@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A command asks the next node if the first one takes connections and does not answer, like a process that is suspended. */
+@Tag("slow")
 class HangingNodeTest {
     @Test
     @Tag("case-94")

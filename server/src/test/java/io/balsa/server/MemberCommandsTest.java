@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line adds nodes to a cluster in this JVM, and removes nodes. */
+@Tag("slow")
 class MemberCommandsTest {
     /** On a busy machine, heartbeats may be late by more than the usual half of a second. Then another node would lead. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);

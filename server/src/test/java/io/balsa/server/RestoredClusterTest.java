@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole cluster is restored under its own id from a copy of one data directory, while its clients stay connected. */
+@Tag("slow")
 class RestoredClusterTest {
     private static final SessionOptions OPTIONS =
             SessionOptions.builder().ttl(Duration.ofMinutes(10)).build();

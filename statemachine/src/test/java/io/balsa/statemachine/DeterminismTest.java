@@ -43,6 +43,7 @@ class DeterminismTest {
     @Tag("case-26")
     @Tag("case-56")
     @Tag("case-59")
+    @Tag("slow")
     void aReplicaFromASnapshotContinuesLikeTheOthers(long seed) throws IOException {
         TestReplica first = new TestReplica();
         RandomWorkload workload = new RandomWorkload(seed, first);

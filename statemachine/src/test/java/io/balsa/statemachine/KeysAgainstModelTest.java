@@ -84,6 +84,7 @@ class KeysAgainstModelTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("case-119")
+    @Tag("slow")
     void bothAgreeAfterEveryEntry(long seed) {
         random = new SplittableRandom(seed);
         // So versions count from the beginning.

@@ -13,9 +13,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the random commands of other tests produce all kinds of results. */
+@Tag("slow")
 class RandomWorkloadTest {
     @Test
     void itReachesEveryOutcome() throws InvalidProtocolBufferException {

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ class SnapshotInProgressTest {
     /** Each command is the first after some cut, so a change that saves no pre-image is found. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("slow")
     void noCommandChangesAnEarlierCut(long seed) {
         cutBeforeEachStep(replica, 800, new RandomWorkload(seed, replica)::step);
     }

@@ -99,6 +99,7 @@ class SnapshotTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("slow")
     void restoringGivesTheSameBytes(long seed) {
         RandomWorkload workload = new RandomWorkload(seed, replica);
         for (int step = 0; step < 500; step++) {
@@ -125,6 +126,7 @@ class SnapshotTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("slow")
     void everyFlippedBitAndEveryCutIsFound(long seed) {
         RandomWorkload workload = new RandomWorkload(seed, replica);
         for (int step = 0; step < 60; step++) {

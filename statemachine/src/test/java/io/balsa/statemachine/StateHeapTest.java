@@ -13,6 +13,7 @@ import io.balsa.statemachine.proto.WatchKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ class StateHeapTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("slow")
     void isTheSameAfterARestore(long seed) {
         StateMachineLimits limits =
                 StateMachineLimits.DEFAULT.with(StateLimit.EVENTS, 20).with(StateLimit.KEYS, 3);

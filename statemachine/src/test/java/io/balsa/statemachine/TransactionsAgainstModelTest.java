@@ -43,6 +43,7 @@ class TransactionsAgainstModelTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("case-26")
+    @Tag("slow")
     void bothAgreeAfterEveryTransaction(long seed) {
         TestReplica replica = new TestReplica();
         CoordinationStateMachine other = new CoordinationStateMachine();
@@ -121,6 +122,7 @@ class TransactionsAgainstModelTest {
     /** If a check missed a limit, the action would be refused after earlier ones had their effect, and the node would halt. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("slow")
     void aTransactionAtALimitDoesAllOrNothing(long seed) {
         TestReplica replica = new TestReplica(StateMachineLimits.DEFAULT
                 .with(StateLimit.KEYS, 3)

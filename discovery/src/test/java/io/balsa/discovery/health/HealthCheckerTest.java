@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HealthCheckerTest {
@@ -131,6 +132,7 @@ class HealthCheckerTest {
 
     /** The instances need several responses. */
     @Test
+    @Tag("slow")
     void aLeaderListsOnlyWhatItsChecksNeed() throws IOException {
         first.close();
         for (int i = 0; i < 400; i++) {

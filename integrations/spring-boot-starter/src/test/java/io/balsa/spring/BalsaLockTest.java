@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -184,6 +185,7 @@ class BalsaLockTest {
     }
 
     @Test
+    @Tag("slow")
     void theThreadIsInterruptedWhenTheLockIsLost() throws InterruptedException {
         CountDownLatch started = new CountDownLatch(1);
         CompletableFuture<String> call = CompletableFuture.supplyAsync(() -> {

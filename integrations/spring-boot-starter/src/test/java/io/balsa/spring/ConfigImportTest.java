@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +153,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("slow")
     void theConnectionHasTheUserOfTheApplication() {
         values.put("config/shop/db/pool-size", "10");
         Users users = client.users();
@@ -209,6 +211,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("slow")
     void anApplicationMayStartWithoutItsCluster() {
         String noServer = "balsa.nodes=" + TestPorts.address();
         assertThatThrownBy(() -> run(

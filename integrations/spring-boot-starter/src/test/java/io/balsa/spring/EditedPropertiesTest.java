@@ -30,6 +30,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
  * same for all other ways to start a node.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class EditedPropertiesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

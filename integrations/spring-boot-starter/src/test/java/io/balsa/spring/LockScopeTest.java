@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.transaction.TransactionDefinition;
@@ -131,6 +132,7 @@ class LockScopeTest extends OneNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void theCallerOfAFutureHearsThatTheLockWasLost() {
         CompletableFuture<String> result = new CompletableFuture<>();
         CompletableFuture<String> handed = work.later(result);

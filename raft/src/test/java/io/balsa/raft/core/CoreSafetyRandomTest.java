@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ class CoreSafetyRandomTest {
     private static final int SEEDS = Integer.getInteger("safety.seeds", 300);
 
     @Test
+    @Tag("slow")
     void everyScheduleIsSafeAndEndsInProgress() {
         Long only = Long.getLong("safety.seed");
         long first = only == null ? 1 : only;
@@ -177,6 +179,7 @@ class CoreSafetyRandomTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void everyLieIsFound(Lie lie) {
         int seeds = 200;
         List<String> found = new ArrayList<>();

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ class EveryMajorityRandomTest {
     private long lost;
 
     @Test
+    @Tag("slow")
     void everyMajorityElectsAndCommits() {
         search(FIRST_SEED, SEEDS, REPEATS, EveryMajorityRandomTest::isFromRemovedServer);
         if (SEEDS >= USUAL_SEEDS) {

@@ -58,6 +58,7 @@ class NettyGroupTransportsTest extends GroupTransportsContract {
     }
 
     @Test
+    @Tag("slow")
     void aPeerIsRefusedWhenAllGroupsHaveRemovedIt() throws IOException {
         try (GroupTransports a = make(A)) {
             Transport one = a.of("one");

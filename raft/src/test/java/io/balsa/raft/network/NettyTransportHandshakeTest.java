@@ -353,6 +353,7 @@ class NettyTransportHandshakeTest {
     @Test
     @Tag("case-47")
     @Tag("case-49")
+    @Tag("slow")
     void aRemovedNodeIsDisconnectedAndRefused() {
         RecordingReceiver atA = new RecordingReceiver();
         RecordingReceiver atB = new RecordingReceiver();

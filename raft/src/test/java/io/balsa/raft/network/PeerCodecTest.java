@@ -110,6 +110,7 @@ class PeerCodecTest {
     @Test
     @Tag("case-85")
     @Tag("case-86")
+    @Tag("slow")
     void everyInputIsDecodedOrRefused() {
         long seed = seed("everyInputIsDecodedOrRefused");
         Random random = new Random(seed);

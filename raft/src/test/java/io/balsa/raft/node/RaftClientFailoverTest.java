@@ -29,6 +29,7 @@ class RaftClientFailoverTest extends ClusterTest {
 
     @Test
     @Tag("case-57")
+    @Tag("slow")
     void everyCommandHasOneEffectAlthoughLeadersAreLostOnTheWay() {
         start(3);
         try (RaftClient client = clientOf(cluster)) {

@@ -141,6 +141,7 @@ class RaftNodeMembershipTest extends ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatIsClosedHandsOverToAnotherWhenTheFirstOneIsTooSlow() {
         TestCluster.Server leader = start(3, TestCluster.patientOptions().handoverTimeout(Duration.ofSeconds(30)));
         text(leader.propose("add a"));

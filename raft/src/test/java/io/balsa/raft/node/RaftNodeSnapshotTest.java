@@ -75,6 +75,7 @@ class RaftNodeSnapshotTest extends ClusterTest {
 
     @Test
     @Tag("case-32")
+    @Tag("slow")
     void aLeaderWhoseSnapshotProvesDamagedTakesAFreshOneAndTheFollowerGetsThat() {
         TestCluster.Server leader = start(3, TestCluster.patientOptions().compaction(OFTEN));
         TestCluster.Server away = cluster.others(leader).get(0);
@@ -93,6 +94,7 @@ class RaftNodeSnapshotTest extends ClusterTest {
 
     @Test
     @Tag("case-32")
+    @Tag("slow")
     void aDamagedSnapshotIsMadeAgainFromAnOlderOneAndTheLog() {
         CompactionPolicy keepSome = new CompactionPolicy(1 << 20, 10, 100);
         TestCluster.Server server = start(1, TestCluster.options().compaction(keepSome));

@@ -131,6 +131,7 @@ class DataDirectoryTest {
     @Test
     @Tag("case-39")
     @Tag("case-91")
+    @Tag("slow")
     void anotherProcessIsRefusedEvenWhileTheFirstIsStalled() throws Exception {
         try (ChildJvm holder = ChildJvm.start(List.of(), RuntimeFlags.needed(), Holder.class, path().toString())) {
             assertThat(holder.awaitLine("locked")).isNotNull();
@@ -208,6 +209,7 @@ class DataDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void everyFlippedBitOfTheIdentityIsRefused() throws IOException {
         open().close();
         Path identity = path().resolve("node.properties");

@@ -44,6 +44,7 @@ class UnprovenTailTest {
     @ParameterizedTest
     @EnumSource
     @Tag("case-40")
+    @Tag("slow")
     void recordsThatAreInTheOldAndTheNewSegmentCountOnce(LogStorageKind kind) throws IOException {
         Path killed = temporary.resolve("killed");
         List<LogEntry> written = writeLog(kind, killed);

@@ -162,6 +162,7 @@ class HttpPortTest {
 
     @Test
     @Tag("case-87")
+    @Tag("slow")
     void largeRequestsTogetherAreLimited() throws IOException {
         Pages pages = new Pages()
                 .add(

@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * A node of a founded cluster starts with another list of nodes. Each way to start a node is a row, and each kind of edited list a column.
  * {@code EditedPropertiesTest} of the Spring Boot starter has the row of an application with Spring.
  */
+@Tag("slow")
 class EditedListTest {
     private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
 

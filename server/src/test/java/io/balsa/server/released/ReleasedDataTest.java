@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data, backups and exports of released versions open completely, also on other addresses. */
+@Tag("slow")
 class ReleasedDataTest {
     private static final String ADMINISTRATOR = "administrator";
     private static final String WRITER = "writer of shop/ and of sagas";

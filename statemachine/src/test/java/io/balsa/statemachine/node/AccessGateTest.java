@@ -339,6 +339,7 @@ class AccessGateTest {
     }
 
     @Test
+    @Tag("slow")
     void aPasswordIsHashedOnceAndAnOldOneCountsNoMore() {
         ClientIdentity root = client(Credentials.password("root", "secret"));
         rules.changed(users("", ROOT));
@@ -355,6 +356,7 @@ class AccessGateTest {
     }
 
     @Test
+    @Tag("slow")
     void anUnknownUserLooksLikeAWrongPassword() {
         rules.changed(users("", ROOT, SHOP));
         for (String name : List.of("root", "shop", "unknown")) {

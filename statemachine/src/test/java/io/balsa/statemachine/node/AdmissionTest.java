@@ -39,6 +39,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -155,6 +156,7 @@ class AdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsThatNeverAcknowledgeAreStoppedAndOthersKeepTheirSessions() {
         Client bystander = new Client();
         floodWith(Command.newBuilder().setDelete(Delete.newBuilder().setKey("k")));
@@ -168,6 +170,7 @@ class AdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void keepAlivesThatAreNeverAcknowledgedAreStoppedToo() {
         Client bystander = new Client();
         floodWith(keepAlive());
@@ -205,6 +208,7 @@ class AdmissionTest {
 
     @ParameterizedTest
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("slow")
     void noCommandTakesMoreThanItsCost(long seed) {
         for (LogEntry entry : RandomLogs.of(seed, 1_000)) {
             CommandCost cost = CommandCost.of(entry.payload(), machine::maxValueBytesOf);

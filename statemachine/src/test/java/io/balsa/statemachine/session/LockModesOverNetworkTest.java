@@ -92,6 +92,7 @@ class LockModesOverNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void aListOfManyPagesIsComplete() throws Exception {
         Session session = CLIENTS.connect(patient("client"));
         int locks = 1_100;

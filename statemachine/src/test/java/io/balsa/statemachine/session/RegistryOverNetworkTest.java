@@ -113,6 +113,7 @@ class RegistryOverNetworkTest {
 
     @Test
     @Tag("case-83")
+    @Tag("slow")
     void tenThousandWatchersReconnectWithoutAnElectionOrALostEvent() throws Exception {
         // A long election timeout, since other load on this machine must not cause elections.
         try (TestCluster cluster = TestCluster.inMemory(3, Duration.ofSeconds(5));

@@ -61,6 +61,7 @@ class SessionFailoverTest {
 
     @Test
     @Tag("case-81")
+    @Tag("slow")
     void aWatchTellsEveryChangeOnceAndInOrderThroughAFailover() {
         int changes = 60;
         try (TestCluster cluster = TestCluster.inMemory(3);

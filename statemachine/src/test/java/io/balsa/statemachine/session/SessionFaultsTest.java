@@ -175,6 +175,7 @@ class SessionFaultsTest {
 
     @Test
     @Tag("case-75")
+    @Tag("slow")
     void aClientThatIsCutOffGivesUpItsSessionByItsOwnClockAndGoesOnInAnother() throws Exception {
         SessionOptions options = SessionOptions.builder()
                 .ttl(Duration.ofSeconds(6))

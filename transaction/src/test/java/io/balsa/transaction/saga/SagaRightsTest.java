@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The rights that {@code docs/sagas.md} names are enough. */
 @Timeout(120)
+@Tag("slow")
 class SagaRightsTest {
     private static SessionOptions as(String user) {
         return SessionOptions.builder()

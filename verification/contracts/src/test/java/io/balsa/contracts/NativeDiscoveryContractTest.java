@@ -4,7 +4,9 @@ import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class NativeDiscoveryContractTest extends ServiceDiscoveryContract {
     @Override
     protected TestedService<ServiceDiscovery, DiscoveryOptions> start(Path directory) {

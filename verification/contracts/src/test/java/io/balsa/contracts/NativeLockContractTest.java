@@ -4,7 +4,9 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class NativeLockContractTest extends DistributedLockContract {
     @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {

@@ -27,6 +27,7 @@ class SimulatorTest {
             SimulationOptions.builder().chaos(Duration.ofMillis(1)).build();
 
     @Test
+    @Tag("slow")
     void equalSeedsGiveEqualRuns() {
         for (long seed = 1; seed <= 10; seed++) {
             SimulationResult first = Simulator.run(seed, OPTIONS);
@@ -154,6 +155,7 @@ class SimulatorTest {
     @Test
     @Tag("case-38")
     @Tag("case-49")
+    @Tag("slow")
     void lostServersAreReplacedByOthersOfTheirNames() {
         SimulationOptions options = SimulationOptions.builder()
                 .faults(EnumSet.of(Fault.DISK_LOSS, Fault.WIPED_DISK, Fault.MEMBERSHIP_CHANGE, Fault.PARTITION))
@@ -173,6 +175,7 @@ class SimulatorTest {
 
     @Test
     @Tag("case-97")
+    @Tag("slow")
     void restoredClustersTakeNothingForTheirOwn() {
         SimulationOptions options = SimulationOptions.builder()
                 .faults(EnumSet.of(Fault.RESTORED_CLUSTER, Fault.MEMBERSHIP_CHANGE, Fault.LOSS))
@@ -200,6 +203,7 @@ class SimulatorTest {
     @Tag("case-74")
     @Tag("case-75")
     @Tag("case-76")
+    @Tag("slow")
     void theWorkloadUsesLocksInEveryMode() {
         Set<LockMode> modes = EnumSet.noneOf(LockMode.class);
         // Only few seeds have a holder whose lease ends between its check and its access.
@@ -234,6 +238,7 @@ class SimulatorTest {
 
     /** As for locks, the checks of keys are worth only as much as the clients' use of them. */
     @Test
+    @Tag("slow")
     void theWorkloadUsesTransactionsLifetimesAndWatches() {
         long transactions = 0;
         long ended = 0;

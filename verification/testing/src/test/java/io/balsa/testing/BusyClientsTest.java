@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Time passes also for clients that the test does not wait for: those that always have requests under way, and those of the application. */
@@ -20,6 +21,7 @@ class BusyClientsTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     @Test
+    @Tag("slow")
     void timePassesWhileClientsWriteWithoutAPause(TestCluster cluster) {
         LockLease lease = cluster.client("shop-1").locks().acquire("busy", TTL);
         AtomicBoolean isOver = new AtomicBoolean();

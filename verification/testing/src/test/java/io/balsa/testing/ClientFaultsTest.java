@@ -11,6 +11,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.SessionState;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What each fault of a client, and time alone, does to its lock, its session, its leadership and its service. */
@@ -66,6 +67,7 @@ class ClientFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void timeAloneTakesNothingFromAClientThatLives(TestCluster cluster) {
         Possessions all = Possessions.of(cluster.client("shop-1"), "time");
 
@@ -118,6 +120,7 @@ class ClientFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatIsCutOffGivesAllUpBeforeAnotherGetsIt(TestCluster cluster) {
         TestClient second = cluster.client("shop-2");
         Possessions all = Possessions.of(cluster.client("shop-1"), "cut");
@@ -166,6 +169,7 @@ class ClientFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aWaitEndsWhenItsTimeHasPassed(TestCluster cluster) {
         cluster.client("shop-1").locks().acquire("patience", TTL);
         var waiting = cluster.client("shop-2").locks().tryAcquireAsync("patience", TTL, Duration.ofMinutes(5));
@@ -178,6 +182,7 @@ class ClientFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void noFaultOfANodeTakesAnythingFromAClient(TestCluster cluster) {
         Possessions all = Possessions.of(cluster.client("shop-1"), "nodes");
         TestClient second = cluster.client("shop-2");

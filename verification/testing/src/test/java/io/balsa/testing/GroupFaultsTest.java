@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What each fault does to a state of one's own. */
@@ -93,6 +94,7 @@ class GroupFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void timePassesForTheState() {
         assertThat(reserve(group.member(follower()), "7a")).isTrue();
         group.advance(Duration.ofMinutes(9));
@@ -124,6 +126,7 @@ class GroupFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatWasPausedFindsAnother() {
         String paused = group.leader();
         group.pause(paused, HOUR);

@@ -247,6 +247,7 @@ class MapReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void runsEndAlsoWhileAnotherNodeIsDown() {
         start(A, 1);
         startOthers();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class ClusterPagesTest {
     private final LocalCluster cluster = LocalCluster.start(3, node -> node.electionTimeout(Duration.ofSeconds(3)));
 
     @Test
+    @Tag("slow")
     void eachNodeShowsThePlacesOfAllMembersAndAFollowerOnItsOwnOnlyItsOwn() {
         String leader = cluster.awaitLeader(JarProcess.PATIENCE);
         List<String> others = List.of("n1", "n2", "n3").stream()

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +97,7 @@ class HealthTest {
 
     /** A node that starts while another one is down does not learn its address. The others may know it. */
     @Test
+    @Tag("slow")
     void aNodeWhoseAddressIsUnknownIsJudgedByTheLeader() {
         cluster.stop(stopped);
         String leading = leader.id().toString();

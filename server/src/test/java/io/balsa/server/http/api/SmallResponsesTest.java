@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ class SmallResponsesTest {
     }
 
     @Test
+    @Tag("slow")
     void largeValuesStillNeedCapacity() {
         assertThat(put("x".repeat(1 << 20), "")).isEqualTo(200);
         leaveFree(512);

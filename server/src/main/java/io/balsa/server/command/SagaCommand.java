@@ -133,8 +133,11 @@ public final class SagaCommand {
                 + ago(saga.started()) + " ago");
         saga.reason().ifPresent(reason -> lines.add("compensated since " + reason));
         saga.step().ifPresent(step -> saga.error()
-                .ifPresent(error -> lines.add("step " + step + " has failed "
-                        + (saga.failures() == 1 ? "once" : saga.failures() + " times") + ": " + error)));
+                .ifPresent(
+                        error -> lines.add("step " + step + " has failed " + times(saga.failures()) + ": " + error)));
+        if (saga.takeovers() > 0) {
+            lines.add("taken over " + times(saga.takeovers()) + " from a process that died or lost its lock");
+        }
         if (!saga.input().isEmpty()) {
             lines.add("input " + saga.input());
         }
@@ -143,6 +146,10 @@ public final class SagaCommand {
                         + SagaJson.name(step.state()).replace('_', ' ') + (step.isFinal() ? ", final" : "")));
         saga.data().forEach((name, value) -> lines.add("  " + name + " = " + value));
         return lines;
+    }
+
+    private static String times(int count) {
+        return count == 1 ? "once" : count + " times";
     }
 
     @Command(name = "retry", description = "Lets a saga that waits for a human try again what has failed.")

@@ -12,6 +12,7 @@ public final class SagaJson {
     public static Map<String, Object> of(SagaInfo saga) {
         Map<String, Object> json = listed(saga);
         json.put("nextAttempt", saga.nextAttempt().orElse(null));
+        json.put("takeovers", saga.takeovers());
         json.put("input", saga.input());
         json.put("steps", saga.steps().stream().map(SagaJson::of).toList());
         json.put("data", saga.data());

@@ -1,6 +1,7 @@
 package io.balsa.transaction.saga;
 
 import io.balsa.statemachine.StateLimit;
+import io.balsa.transaction.proto.SagaRecord;
 import io.balsa.transaction.proto.SagaStep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,6 +87,14 @@ public final class Saga<I> {
 
     Optional<Step<I>> step(String stepName) {
         return steps.stream().filter(step -> step.name().equals(stepName)).findFirst();
+    }
+
+    /** How often the next task of a saga may fail; unlimited if there is none, or if this definition lacks its step. */
+    int attemptsOfNextTask(SagaRecord record) {
+        return SagaProgress.next(record)
+                .flatMap(task -> step(record.getSteps(task.place()).getName())
+                        .map(step -> step.options().attemptsOf(task)))
+                .orElse(Integer.MAX_VALUE);
     }
 
     /** The steps of a new saga. */
@@ -180,12 +189,34 @@ public final class Saga<I> {
          */
         public Builder<I> tryConfirmCancel(
                 String stepName, SagaAction<I> attempt, SagaAction<I> confirmation, SagaAction<I> cancellation) {
-            step(stepName, attempt, cancellation);
+            return tryConfirmCancel(
+                    stepName,
+                    attempt,
+                    confirmation,
+                    cancellation,
+                    StepOptions.defaults(),
+                    StepOptions.defaultsOfFinalSteps());
+        }
+
+        /**
+         * Like {@link #tryConfirmCancel(String, SagaAction, SagaAction, SagaAction)}, with other timeouts, attempts or backoff.
+         *
+         * @param options of the attempt and the cancellation
+         * @param confirmationOptions of the confirmation
+         */
+        public Builder<I> tryConfirmCancel(
+                String stepName,
+                SagaAction<I> attempt,
+                SagaAction<I> confirmation,
+                SagaAction<I> cancellation,
+                StepOptions options,
+                StepOptions confirmationOptions) {
+            step(stepName, attempt, cancellation, options);
             finalSteps.add(new Step<>(
                     stepName + CONFIRMATION,
                     Objects.requireNonNull(confirmation, "confirmation"),
                     Optional.empty(),
-                    StepOptions.defaultsOfFinalSteps()));
+                    Objects.requireNonNull(confirmationOptions, "confirmationOptions")));
             return this;
         }
 
@@ -205,7 +236,8 @@ public final class Saga<I> {
 
         /**
          * Exceptions that say that another attempt would fail too, such as that of a declined card. The saga is then compensated at once. A
-         * compensation that throws one waits for a human.
+         * compensation that throws one waits for a human. They count also inside an exception that only wraps them: one of {@code join()} or {@code
+         * get()}, or one without a message of its own, such as {@code new RuntimeException(declined)}.
          */
         @SafeVarargs
         public final Builder<I> neverRetry(Class<? extends Exception>... exceptions) {
@@ -216,8 +248,8 @@ public final class Saga<I> {
         }
 
         /**
-         * The time after which the saga is compensated if no final step has begun. It counts by the wall clocks of the processes, so it is as exact
-         * as they are. Without it there is no limit.
+         * The time after which the saga is compensated if no final step has begun; a step in flight is interrupted. It counts by the wall clocks
+         * of the processes, so it is as exact as they are. Without it there is no limit.
          */
         public Builder<I> timeout(Duration newTimeout) {
             StepOptions.requirePositive("the timeout", newTimeout);

@@ -1,5 +1,6 @@
 package io.balsa.transaction.saga;
 
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.transaction.proto.SagaRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,11 @@ final class SagaEnds {
     /** The runner of this process has written the end of a saga. */
     void ended(SagaRecord record) {
         SagaInfo info = new SagaInfo(record);
-        copy(SagaKeys.ofRecord(record.getSaga(), record.getId())).forEach(end -> end.complete(info));
+        List<CompletableFuture<SagaInfo>> all = awaited.remove(SagaKeys.ofRecord(record.getSaga(), record.getId()));
+        if (all != null) {
+            // What the application has chained to a future may block, and no timeout would free the runner's thread.
+            all.forEach(end -> ApplicationThreads.shared().execute(() -> end.complete(info)));
+        }
     }
 
     private List<CompletableFuture<SagaInfo>> copy(String key) {

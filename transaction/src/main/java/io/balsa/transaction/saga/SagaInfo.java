@@ -95,6 +95,11 @@ public final class SagaInfo {
         return record.getFailures();
     }
 
+    /** How often a process has taken the saga over from one that had died or lost its lock. An orderly {@link Sagas#close} does not count. */
+    public int takeovers() {
+        return record.getTakeovers();
+    }
+
     /** Why {@link #step} has failed the last time, or why the saga waits for a human. */
     public Optional<String> error() {
         return text(record.getError());

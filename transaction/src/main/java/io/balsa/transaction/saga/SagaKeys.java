@@ -14,6 +14,7 @@ import java.util.Optional;
  * saga/order/id/4711                          the record
  * saga/order/run/RUNNER/0193e0c4a1f2/4711     is under way; the number is the time of its start
  * saga/order/wait/4711                        waits for a human
+ * saga/order/signal                           the id of the saga that an operator has changed last, or a runner has handed over
  * </pre>
  */
 final class SagaKeys {
@@ -79,6 +80,11 @@ final class SagaKeys {
         return running(saga) + (runner.isEmpty() ? NO_RUNNER : runner) + "/";
     }
 
+    /** The key that the runners of a definition watch. A watch of the records would send each write to each process. */
+    static String signal(String saga) {
+        return ROOT + saga + "/signal";
+    }
+
     /** The key beside the record; empty if the saga has ended. */
     static Optional<String> besides(SagaRecord record) {
         if (SagaProgress.hasEnded(record)) {
@@ -100,5 +106,10 @@ final class SagaKeys {
     /** The lock that a runner holds while it lives. */
     static String lockOf(String runner) {
         return RUNNER_LOCKS + runner;
+    }
+
+    /** The name in records of the runner that holds this lock. */
+    static String runnerOf(String lock) {
+        return lock.substring(RUNNER_LOCKS.length());
     }
 }

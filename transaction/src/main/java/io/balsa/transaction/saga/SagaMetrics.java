@@ -31,6 +31,10 @@ public final class SagaMetrics implements MeterBinder {
                 .description("Sagas that this process executes now")
                 .baseUnit("sagas")
                 .register(registry);
+        Gauge.builder("balsa.sagas.threads.abandoned", sagas, Sagas::abandonedThreads)
+                .description("Threads that hang in steps that have timed out")
+                .baseUnit("threads")
+                .register(registry);
         for (SagaState state : List.of(SagaState.DONE, SagaState.COMPENSATED, SagaState.WAITING)) {
             FunctionCounter.builder(
                             "balsa.sagas.ended", sagas, own -> own.counts().ended(state))
@@ -41,7 +45,8 @@ public final class SagaMetrics implements MeterBinder {
         }
         FunctionCounter.builder("balsa.sagas.attempts.failed", sagas, own -> own.counts()
                         .failedAttempts())
-                .description("Attempts of steps and compensations that have failed or took too long")
+                .description(
+                        "Attempts of steps and compensations that have failed, took too long, or died with their process")
                 .baseUnit("attempts")
                 .register(registry);
         FunctionCounter.builder(

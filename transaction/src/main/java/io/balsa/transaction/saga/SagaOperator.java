@@ -143,7 +143,7 @@ public final class SagaOperator {
             if (after.equals(before.record())) {
                 return CompletableFuture.completedFuture(new SagaInfo(after));
             }
-            return store.replace(before, after)
+            return store.replaceAndSignal(before, after)
                     .thenCompose(written -> written.isPresent()
                             ? CompletableFuture.completedFuture(new SagaInfo(after))
                             : change(name, id, change));

@@ -100,11 +100,18 @@ final class SagaProgress {
      * @return the same record if it goes on
      */
     static SagaRecord checked(SagaRecord record, long nowMillis) {
-        boolean turnsBack = next(record)
-                .filter(task ->
-                        !task.compensates() && !record.getSteps(task.place()).getFinal())
-                .isPresent();
-        return turnsBack && isOverdue(record, nowMillis) ? turnedBack(record, timeIsOver(), true, nowMillis) : record;
+        return hasDeadline(record) && isOverdue(record, nowMillis)
+                ? turnedBack(record, timeIsOver(), true, nowMillis)
+                : record;
+    }
+
+    /** Whether the timeout of the saga applies to its next task. */
+    static boolean hasDeadline(SagaRecord record) {
+        return record.getDeadlineMillis() != 0
+                && next(record)
+                        .filter(task -> !task.compensates()
+                                && !record.getSteps(task.place()).getFinal())
+                        .isPresent();
     }
 
     private static boolean isOverdue(SagaRecordOrBuilder record, long nowMillis) {
@@ -163,12 +170,76 @@ final class SagaProgress {
                 return turnedBack(record, reason, false, nowMillis);
             }
         }
-        return record.toBuilder()
+        return withoutAttempt(record.toBuilder())
                 .setFailures(failures)
                 .setError(shortened(failure.error()))
                 .setWaiting(givesUp)
                 .setRetryMillis(givesUp ? 0 : nowMillis + failure.pauseMillis())
                 .build();
+    }
+
+    /**
+     * An attempt is about to begin. A retry is recorded first, so that a takeover can tell it from a backoff. A first attempt is not, since that
+     * would double the writes of a healthy saga.
+     *
+     * @param isIsolated whether no other saga that is suspected of killing processes runs beside it
+     */
+    static SagaRecord begun(SagaRecord record, boolean isIsolated) {
+        return record.getFailures() == 0
+                ? record
+                : record.toBuilder()
+                        .setAttemptRunner(record.getRunner())
+                        .setAttemptIsolated(isIsolated)
+                        .build();
+    }
+
+    /** The runner gives the saga up in good order, which costs no attempt. */
+    static SagaRecord handedOver(SagaRecord record) {
+        return withoutAttempt(record.toBuilder()).clearRunner().build();
+    }
+
+    /** Whether an attempt may have been in flight, given that the runner is dead. */
+    static boolean crashedInAttempt(SagaRecord record) {
+        return !record.getRunner().isEmpty()
+                && next(record).isPresent()
+                && (record.getFailures() == 0 || hasRetryInFlight(record));
+    }
+
+    static boolean hasRetryInFlight(SagaRecord record) {
+        return record.getAttemptRunner().equals(record.getRunner());
+    }
+
+    /** How often a process has died in the next task. An older runner resets only the failures. */
+    static int crashes(SagaRecord record) {
+        return Math.min(record.getCrashes(), record.getFailures());
+    }
+
+    /**
+     * A runner takes a saga from the queue, or from a dead runner. An attempt that died with its process counts as failed. But it is the last one only
+     * if it was isolated, which takes an earlier crash: otherwise a single restart, or the step of another saga, could end a healthy saga.
+     *
+     * @param attempts how often the next task may fail
+     */
+    static SagaRecord takenOver(SagaRecord record, String runner, int attempts, long nowMillis) {
+        SagaRecord.Builder after = withoutAttempt(record.toBuilder()).setRunner(runner);
+        if (!record.getRunner().isEmpty()) {
+            after.setTakeovers(record.getTakeovers() + 1);
+        }
+        if (!crashedInAttempt(record)) {
+            return after.build();
+        }
+        boolean mayBeLast = record.getFailures() > 0 && record.getAttemptIsolated();
+        Failure crash = new Failure(
+                "its process died or lost its lock in attempt " + (record.getFailures() + 1),
+                true,
+                mayBeLast ? attempts : Integer.MAX_VALUE,
+                0);
+        return failed(
+                after.setCrashes(crashes(record) + 1).build(), next(record).orElseThrow(), crash, nowMillis);
+    }
+
+    private static SagaRecord.Builder withoutAttempt(SagaRecord.Builder record) {
+        return record.clearAttemptRunner().clearAttemptIsolated();
     }
 
     private static boolean hasDoneFinalStep(SagaRecordOrBuilder record) {
@@ -190,7 +261,7 @@ final class SagaProgress {
     }
 
     private static void forgetFailures(SagaRecord.Builder record) {
-        record.clearFailures().clearError().clearRetryMillis();
+        withoutAttempt(record).clearFailures().clearCrashes().clearError().clearRetryMillis();
     }
 
     private static SagaRecord settled(SagaRecord.Builder record, long nowMillis) {

@@ -8,11 +8,13 @@ import static io.balsa.statemachine.transaction.Transactions.put;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
+import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
@@ -38,6 +40,9 @@ final class SagaStore {
 
     /** A list reads this many records at a time. With the largest input and data they take 2 MiB. */
     private static final int RECORDS_AT_ONCE = 16;
+
+    /** Watches get each write of a signal, so its value need not stay. */
+    private static final Lifetime SIGNAL_LIFETIME = Lifetime.of(Duration.ofMinutes(1));
 
     /** After each character that a name may have. */
     private static final String LAST = "\udbff\udfff";
@@ -111,8 +116,24 @@ final class SagaStore {
      * @return empty if it has changed meanwhile, or if another condition does not hold
      */
     CompletableFuture<Optional<Stored>> replace(Stored before, SagaRecord after, Condition... conditions) {
+        return replace(before, after, List.of(), conditions);
+    }
+
+    /** Like {@link #replace}, and notifies the runners, of which one has to act now. */
+    CompletableFuture<Optional<Stored>> replaceAndSignal(Stored before, SagaRecord after, Condition... conditions) {
+        Action signal = put(SagaKeys.signal(after.getSaga()), after.getId(), SIGNAL_LIFETIME);
+        return replace(before, after, List.of(signal), conditions);
+    }
+
+    /** The values that the listener gets are ids of sagas. */
+    KeyWatch watchSignals(String saga, KeyChangeListener listener) {
+        return keyValues.watch(KeyRange.ofKey(SagaKeys.signal(saga)), listener);
+    }
+
+    private CompletableFuture<Optional<Stored>> replace(
+            Stored before, SagaRecord after, List<Action> further, Condition... conditions) {
         String recordKey = SagaKeys.ofRecord(after.getSaga(), after.getId());
-        List<Action> actions = new ArrayList<>();
+        List<Action> actions = new ArrayList<>(further);
         actions.add(
                 SagaProgress.hasEnded(after)
                         ? put(recordKey, after.toByteArray(), Lifetime.of(Duration.ofMillis(after.getKeepMillis())))

@@ -4,7 +4,7 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.port.DaemonThreads;
-import io.balsa.statemachine.session.LockGrant;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.transaction.proto.SagaRecord;
@@ -48,6 +48,7 @@ public final class Sagas implements AutoCloseable {
     private final SagaCounts counts = new SagaCounts();
     private final Map<String, Saga<?>> definitions;
     private final ScheduledThreadPoolExecutor timer;
+    private final ExecutorService clerks = newThreads("balsa-saga-clerk");
     private final Optional<ExecutorService> ownWorkers;
 
     private Sagas(Builder builder) {
@@ -56,16 +57,19 @@ public final class Sagas implements AutoCloseable {
         timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("balsa-sagas"));
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        ownWorkers = builder.workers.isPresent() ? Optional.empty() : Optional.of(newWorkers());
+        ownWorkers = builder.workers.isPresent() ? Optional.empty() : Optional.of(newThreads("balsa-saga-step"));
         ends = new SagaEnds(store, timer, this::isExecutedHere);
         runner = new SagaRunner(
                 builder.session,
                 definitions,
                 store,
-                builder.workers.orElseGet(ownWorkers::orElseThrow),
+                clerks,
                 timer,
-                builder.mostAtOnce,
-                builder.takeOverAfter,
+                new SagaRunner.Options(
+                        builder.workers.orElseGet(ownWorkers::orElseThrow),
+                        builder.mostAtOnce,
+                        builder.takeOverAfter,
+                        builder.maxAbandonedThreads),
                 counts,
                 ends::ended);
         runner.start();
@@ -75,16 +79,18 @@ public final class Sagas implements AutoCloseable {
         return runner.has(recordKey);
     }
 
-    private static ExecutorService newWorkers() {
-        ThreadPoolExecutor workers = new ThreadPoolExecutor(
+    /** After the close, they drop what late responses and timers hand them. */
+    private static ExecutorService newThreads(String name) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 Builder.THREADS,
                 Builder.THREADS,
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                DaemonThreads.named("balsa-saga-step"));
-        workers.allowCoreThreadTimeOut(true);
-        return workers;
+                DaemonThreads.named(name),
+                new ThreadPoolExecutor.DiscardPolicy());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     /**
@@ -123,7 +129,7 @@ public final class Sagas implements AutoCloseable {
         requireDefinition(saga);
         SagaRecord.Builder record = newRecord(saga, SagaKeys.id(id), saga.write(input));
         return runner.firstAttempt()
-                .thenCompose(tried -> create(record, runner.room()))
+                .thenCompose(tried -> create(record, runner.reserveForNew(saga.name(), id)))
                 .thenApply(stored -> new SagaInfo(stored.record()));
     }
 
@@ -149,28 +155,32 @@ public final class Sagas implements AutoCloseable {
                 .addAllSteps(saga.newSteps())
                 .setStartedMillis(nowMillis)
                 .setDeadlineMillis(saga.timeout()
-                        .map(timeout -> nowMillis + timeout.toMillis())
+                        .map(timeout -> nowMillis + Math.min(timeout.toMillis(), Long.MAX_VALUE - nowMillis))
                         .orElse(0L))
                 .setKeepMillis(saga.retention().toMillis());
     }
 
-    /** @param lock of this runner; empty if another one, or this one later, shall execute the saga */
-    private CompletableFuture<Stored> create(SagaRecord.Builder described, Optional<LockGrant> lock) {
+    /** @param place of this runner; empty if another one, or this one later, shall execute the saga */
+    private CompletableFuture<Stored> create(SagaRecord.Builder described, Optional<TakenSaga> place) {
         SagaRecord record =
-                described.setRunner(lock.map(SagaRunner::nameOf).orElse("")).build();
-        Condition[] conditions =
-                lock.stream().map(held -> lock(held.name()).isHeldBy(held)).toArray(Condition[]::new);
-        return store.create(record, conditions).thenCompose(found -> {
-            if (found.isEmpty()) {
-                // The lock was lost a moment ago.
-                return create(described, Optional.empty());
-            }
-            Stored stored = found.get().stored();
-            if (found.get().isNew()) {
-                runner.started(lock, stored);
-            }
-            return CompletableFuture.completedFuture(stored);
-        });
+                described.setRunner(place.map(TakenSaga::runner).orElse("")).build();
+        Condition[] conditions = place.stream()
+                .map(taken -> lock(taken.lock.name()).isHeldBy(taken.lock))
+                .toArray(Condition[]::new);
+        return CompletableFuture.completedFuture(record)
+                .thenCompose(same -> store.create(record, conditions))
+                .whenComplete((found, failure) -> {
+                    if (failure == null
+                            && found.filter(SagaStore.Created::isNew).isPresent()) {
+                        place.ifPresentOrElse(
+                                taken -> runner.run(taken, found.get().stored()), runner::queued);
+                    } else {
+                        place.ifPresent(runner::release);
+                    }
+                })
+                .thenCompose(found -> found.map(created -> CompletableFuture.completedFuture(created.stored()))
+                        // The lock was lost a moment ago.
+                        .orElseGet(() -> create(described, Optional.empty())));
     }
 
     /** Reads a saga, also one that another process executes; empty if there is none with this id, or not any more. */
@@ -219,15 +229,20 @@ public final class Sagas implements AutoCloseable {
         return runner.underWay();
     }
 
+    int abandonedThreads() {
+        return runner.abandonedThreads();
+    }
+
     /**
-     * Begins no further step, and waits up to 10 s for the steps that are under way. Other processes go on with the sagas at once. Does not close the
-     * session. Closing twice does nothing.
+     * Begins no further step, waits up to 10 s for the steps in flight, and hands the sagas over, which takes at most 5 s more. Other processes go on
+     * with them at once, and count no failed attempt. Close the session afterwards; this method does not. Closing twice does nothing.
      */
     @Override
     public void close() {
         if (!timer.isShutdown()) {
             runner.close(LONGEST_CLOSE);
             timer.shutdown();
+            clerks.shutdownNow();
             ownWorkers.ifPresent(ExecutorService::shutdownNow);
             ends.close();
         }
@@ -243,6 +258,7 @@ public final class Sagas implements AutoCloseable {
         private Optional<Executor> workers = Optional.empty();
         private int mostAtOnce = DEFAULT_MOST_AT_ONCE;
         private Duration takeOverAfter = Duration.ofSeconds(10);
+        private int maxAbandonedThreads = Workers.MAX_ABANDONED_THREADS;
 
         private Builder(Session session) {
             this.session = Objects.requireNonNull(session, "session");
@@ -262,14 +278,15 @@ public final class Sagas implements AutoCloseable {
 
         /**
          * The threads for the steps. They may block. The executor must not call a task on the thread that hands it over, and is not closed with the
-         * sagas. Default: 16 threads of their own.
+         * sagas. While one of its threads hangs in a step that has timed out, a spare thread of Balsa runs steps that would wait for it.
+         * Default: 16 threads of their own.
          */
         public Builder workers(Executor newWorkers) {
             workers = Optional.of(newWorkers);
             return this;
         }
 
-        /** About how many sagas this process executes at once. Others wait in the cluster, the oldest first. Default: 1,000. */
+        /** How many sagas this process executes at once. Others wait in the cluster, the oldest first. Default: 1,000. */
         public Builder mostAtOnce(int newMost) {
             if (newMost < 1) {
                 throw new IllegalArgumentException("a process must execute at least one saga at once, not " + newMost);
@@ -278,9 +295,24 @@ public final class Sagas implements AutoCloseable {
             return this;
         }
 
-        /** How long after its last sign of life the sagas of a process go to others: 100 ms to 24 h. Default: 10 s. */
+        /**
+         * How long after its last sign of life the sagas of a process go to others. Default: 10 s.
+         *
+         * @throws IllegalArgumentException unless it is from 100 ms to 24 h
+         */
         public Builder takeOverAfter(Duration newTakeOverAfter) {
-            takeOverAfter = Objects.requireNonNull(newTakeOverAfter, "takeOverAfter");
+            Objects.requireNonNull(newTakeOverAfter, "takeOverAfter");
+            if (newTakeOverAfter.compareTo(Duration.ofMillis(StateLimit.SHORTEST_TTL_MILLIS.value())) < 0
+                    || newTakeOverAfter.compareTo(Duration.ofMillis(StateLimit.LONGEST_TTL_MILLIS.value())) > 0) {
+                throw new IllegalArgumentException(
+                        "takeOverAfter must be from 100 ms to 24 h, not " + newTakeOverAfter);
+            }
+            takeOverAfter = newTakeOverAfter;
+            return this;
+        }
+
+        Builder maxAbandonedThreads(int newMax) {
+            maxAbandonedThreads = newMax;
             return this;
         }
 

@@ -45,22 +45,25 @@ public final class StepCall<I> {
      * those of other processes. Each compensation, and each confirmation, has one of its own.
      */
     public String key() {
-        String name = record.getSteps(task.place()).getName();
-        return keyOf(name) + (task.compensates() ? COMPENSATION : "");
+        return key(record, task);
+    }
+
+    static String key(SagaRecord record, SagaProgress.Task task) {
+        return keyOf(record, record.getSteps(task.place()).getName()) + (task.compensates() ? COMPENSATION : "");
     }
 
     /** In a compensation or a confirmation, the {@link #key} of the step that it is for. Otherwise the same as {@link #key}. */
     public String stepKey() {
         String name = record.getSteps(task.place()).getName();
         int colon = name.indexOf(':');
-        return keyOf(colon < 0 ? name : name.substring(0, colon));
+        return keyOf(record, colon < 0 ? name : name.substring(0, colon));
     }
 
-    private String keyOf(String step) {
+    private static String keyOf(SagaRecord record, String step) {
         return record.getSaga() + "/" + record.getId() + "/" + step;
     }
 
-    /** The number of this attempt, from 1 on. It may begin again after an operator has intervened. */
+    /** The number of this attempt, from 1 on. One in which a process died counts. It may begin again after an operator has intervened. */
     public int attempt() {
         return record.getFailures() + 1;
     }

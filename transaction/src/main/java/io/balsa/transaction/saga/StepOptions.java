@@ -66,6 +66,10 @@ public record StepOptions(
         return new StepOptions(timeout, attempts, compensationAttempts, first, longest);
     }
 
+    int attemptsOf(SagaProgress.Task task) {
+        return task.compensates() ? compensationAttempts : attempts;
+    }
+
     /** @param failures how often the step has failed, at least once */
     long pauseMillis(int failures) {
         long pause = firstPause.toMillis();

@@ -170,6 +170,13 @@ abstract class Call<T> extends TimedCall {
 
     void start() {
         startClocks();
+        if (kind != CallRoom.Kind.COMMAND || !needsLeader() || !context.route().defers(this)) {
+            attemptLeader();
+        }
+    }
+
+    /** Tries the server that leads or forwards, or else any. */
+    final void attemptLeader() {
         String leader = needsLeader() ? context.endpoints().leader().orElse(null) : null;
         if (leader == null) {
             attemptNext();
@@ -277,7 +284,7 @@ abstract class Call<T> extends TimedCall {
             return CompletableFuture.completedFuture(
                     new ClientResponse.Unavailable(String.valueOf(failure.getMessage())));
         }
-        CompletableFuture<ClientResponse> response = service.submit(request(remainingNanos));
+        CompletableFuture<ClientResponse> response = context.route().submit(address, service, request(remainingNanos));
         if (!response.isDone()) {
             long transferNanos = service.linkStatus().transferNanos();
             synchronized (this) {
@@ -390,6 +397,19 @@ abstract class Call<T> extends TimedCall {
     }
 
     private void redirect(String from, Optional<LeaderHint> hint) {
+        if (hint.isPresent() && context.endpoints().areAllRemote()) {
+            boolean mayForward;
+            synchronized (this) {
+                mayForward = failures().mayForward(from, hint.get());
+            }
+            if (mayForward) {
+                context.route().follow(from, hint.get(), this);
+                return;
+            } else if (hint.get().canForward()) {
+                attemptNext();
+                return;
+            }
+        }
         String to = hint.map(LeaderHint::clientAddress).orElse("");
         if (to.equals(from) || !context.endpoints().mayConnectTo(to)) {
             attemptNext();

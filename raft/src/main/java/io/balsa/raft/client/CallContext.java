@@ -4,6 +4,8 @@ package io.balsa.raft.client;
 interface CallContext {
     Endpoints endpoints();
 
+    LeaderRoute route();
+
     Timer timer();
 
     CallTimeouts timeouts();

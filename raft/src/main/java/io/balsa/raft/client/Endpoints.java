@@ -44,6 +44,9 @@ final class Endpoints {
     /** Servers that did not answer in time, with the time from which one call tries them in their usual place again. */
     private final Map<String, Long> silent = new ConcurrentHashMap<>();
 
+    /** Addresses from hints at which the leader has not been found. They may belong to another cluster. */
+    private final Set<String> unverified = ConcurrentHashMap.newKeySet();
+
     private boolean closed;
     private volatile String leader;
     /** The position among the known servers of the last one that served a request for a part. */
@@ -92,6 +95,7 @@ final class Endpoints {
     synchronized List<String> others(String address) {
         Set<String> others = new LinkedHashSet<>(known);
         others.addAll(connected.keySet());
+        others.removeAll(unverified);
         others.remove(address);
         return List.copyOf(others);
     }
@@ -99,8 +103,21 @@ final class Endpoints {
     /** Notes the address of a server that leads, or is said to lead. */
     void leader(String address) {
         if (!address.equals(leader)) {
+            unverified.remove(address);
             leader = address;
         }
+    }
+
+    /** Keeps an address from a hint out of {@link #others} until it is the {@linkplain #leader(String) leader's}. */
+    void distrust(String address) {
+        if (!known.contains(address) && !learned.contains(address) && !address.equals(leader)) {
+            unverified.add(address);
+        }
+    }
+
+    /** Whether all servers are reached over connections. The client of an embedded node is a member, and needs no forwarding. */
+    boolean areAllRemote() {
+        return given.isEmpty();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,10 @@ final class FailedAttempts {
     private static final int MAX_REDIRECTS_AT_ONCE = 3;
 
     private static final int MAX_REMEMBERED = 16;
+
+    private static final String NOT_LEADER = "is not the leader";
+    private static final String NO_FORWARDING =
+            ", and its version of Balsa can't forward requests: upgrade it, or make the leader reachable";
 
     /** By server, in the order of their first failures. */
     private final Map<String, String> reasons = new LinkedHashMap<>();
@@ -39,6 +44,18 @@ final class FailedAttempts {
     /** Counts a hint that names a server. Returns whether the call may follow it at once. */
     boolean mayFollowHintTo(String address) {
         return redirectsThisRound++ < MAX_REDIRECTS_AT_ONCE && !hasTriedInThisRound(address);
+    }
+
+    /** Counts the hint of a server that can forward, and returns whether the call may follow it at once. Notes if an older server is in the way. */
+    boolean mayForward(String server, LeaderHint hint) {
+        if (hint.canForward()) {
+            return redirectsThisRound++ < MAX_REDIRECTS_AT_ONCE;
+        }
+        String atLeader = reasons.get(hint.clientAddress());
+        if (server.equals(hint.clientAddress()) || (atLeader != null && !atLeader.startsWith(NOT_LEADER))) {
+            reasons.computeIfPresent(server, (same, reason) -> reason + NO_FORWARDING);
+        }
+        return false;
     }
 
     /** Begins the next round. Returns how many pauses there were before this one. */
@@ -90,8 +107,8 @@ final class FailedAttempts {
         if (response instanceof ClientResponse.NotLeader notLeader) {
             return notLeader
                     .leader()
-                    .map(leader -> "is not the leader; it names " + leader.id())
-                    .orElse("is not the leader and knows none");
+                    .map(leader -> NOT_LEADER + "; it names " + leader.id())
+                    .orElse(NOT_LEADER + " and knows none");
         } else if (response instanceof ClientResponse.Unavailable unavailable) {
             return unavailable.reason();
         } else if (response instanceof ClientResponse.Unknown unknown) {

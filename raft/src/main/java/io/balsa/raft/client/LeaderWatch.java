@@ -116,7 +116,12 @@ final class LeaderWatch {
                 if (answer.role() == Role.LEADER) {
                     found(silent, asked, answer);
                 } else if (!named.equals(silent) && endpoints.mayConnectTo(named)) {
-                    status.apply(named, STATUS_TIMEOUT).thenAccept(itself -> found(silent, named, itself));
+                    endpoints.distrust(named);
+                    status.apply(named, STATUS_TIMEOUT).thenAccept(itself -> {
+                        if (LeaderRoute.isLeader(itself, answer.leader().orElseThrow())) {
+                            found(silent, named, itself);
+                        }
+                    });
                 }
             });
         }

@@ -47,6 +47,7 @@ public final class RaftClient implements AutoCloseable {
     private final CallTimeouts timeouts;
     private final long attemptNanos;
     private final CallContext context;
+    private final LeaderRoute route;
     private final LeaderWatch leaderWatch;
     private final CallTracing tracing;
 
@@ -86,6 +87,7 @@ public final class RaftClient implements AutoCloseable {
             leftRequests.put(kind, new CallRoom(builder.maxPendingCalls, builder.maxPendingBytes));
         }
         context = new Context(new RetryDelays(Backoff.of(builder.firstPause, builder.longestPause), random));
+        route = new LeaderRoute(endpoints, timer, this::status);
         leaderWatch = new LeaderWatch(endpoints, timer, pending, this::status);
     }
 
@@ -227,7 +229,7 @@ public final class RaftClient implements AutoCloseable {
                 Durations.toNanos(timeout)));
     }
 
-    /** The address of the leader, as this client last knew it. */
+    /** The address of the leader, or of the server that forwards to it, as this client last knew it. */
     public Optional<String> leaderAddress() {
         return endpoints.leader();
     }
@@ -299,6 +301,11 @@ public final class RaftClient implements AutoCloseable {
         @Override
         public Endpoints endpoints() {
             return endpoints;
+        }
+
+        @Override
+        public LeaderRoute route() {
+            return route;
         }
 
         @Override

@@ -111,15 +111,25 @@ public final class ClientCapacity {
 
     /** Counts a connection until it closes. Returns false, and counts a rejection, if there are {@code max} already. */
     boolean tryAdmit(Channel channel, long max) {
+        boolean isAdmitted = tryOpen(max);
+        if (isAdmitted) {
+            channel.closeFuture().addListener(done -> closed());
+        }
+        return isAdmitted;
+    }
+
+    /** Counts a connection until {@link #closed}; otherwise like {@link #tryAdmit}. */
+    boolean tryOpen(long max) {
         if (connections.getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
             rejected.incrementAndGet();
             return false;
         }
         connectionMemory.charge(connectionBytes);
-        channel.closeFuture().addListener(closed -> {
-            connectionMemory.release(connectionBytes);
-            connections.decrementAndGet();
-        });
         return true;
+    }
+
+    void closed() {
+        connectionMemory.release(connectionBytes);
+        connections.decrementAndGet();
     }
 }

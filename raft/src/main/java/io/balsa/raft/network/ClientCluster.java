@@ -66,6 +66,8 @@ public final class ClientCluster {
 
     private final Map<HostAndPort, Met> servers = new LinkedHashMap<>();
     private final Map<ServerConnection, String> connections = new HashMap<>();
+    /** The other addresses at which a chosen cluster has answered. */
+    private final Set<HostAndPort> hinted = new HashSet<>();
     /** The pairs of clusters that a warning has named. */
     private final Set<List<String>> told = new HashSet<>();
 
@@ -201,6 +203,9 @@ public final class ClientCluster {
                     ? Optional.empty()
                     : Optional.of("this is cluster " + there);
         }
+        if (isStranger(address, welcome.clusterId())) {
+            return Optional.of("this is cluster " + there + ", not the one that named this address");
+        }
         Met used = judge(List.of(met(address, welcome)), false);
         if (used.clusterId().equals(welcome.clusterId())) {
             return Optional.empty();
@@ -212,6 +217,21 @@ public final class ClientCluster {
         }
         return Optional.of("this is cluster " + there + ", and the client uses the " + (isFormer ? "later " : "")
                 + "cluster '" + Frames.printable(used.clusterId()) + "'");
+    }
+
+    /**
+     * Whether an address from a hint has led to another cluster from the start. The name may mean something else in the client's network, and
+     * that is no reason to change the cluster.
+     */
+    private synchronized boolean isStranger(HostAndPort address, String clusterId) {
+        if (chosen == null || addresses.contains(address) || hinted.contains(address)) {
+            return false;
+        }
+        boolean isStranger = !chosen.clusterId().equals(clusterId);
+        if (!isStranger && hinted.size() < MAX_TOLD) {
+            hinted.add(address);
+        }
+        return isStranger;
     }
 
     // ---- the choice ------------------------------------------------------------------------------------------------

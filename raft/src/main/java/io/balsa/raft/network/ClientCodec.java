@@ -79,6 +79,11 @@ public final class ClientCodec {
     }
 
     static ClientRequestFrame toFrame(long correlationId, ClientRequest request) {
+        if (request instanceof ClientRequest.Forward forward) {
+            return toFrame(correlationId, forward.request()).toBuilder()
+                    .setForward(true)
+                    .build();
+        }
         ClientRequestFrame.Builder frame = ClientRequestFrame.newBuilder().setCorrelationId(correlationId);
         if (request instanceof ClientRequest.Propose r) {
             frame.setPropose(ClientRequestFrame.Propose.newBuilder()
@@ -119,6 +124,13 @@ public final class ClientCodec {
     }
 
     static ClientRequest fromFrame(ClientRequestFrame frame) throws MalformedFrameException {
+        ClientRequest request = requestOf(frame);
+        return frame.getForward() && ClientRequest.Forward.allows(request)
+                ? new ClientRequest.Forward(request)
+                : request;
+    }
+
+    private static ClientRequest requestOf(ClientRequestFrame frame) throws MalformedFrameException {
         return switch (frame.getRequestCase()) {
             case PROPOSE ->
                 new ClientRequest.Propose(
@@ -484,11 +496,12 @@ public final class ClientCodec {
         return ClientResponseFrame.LeaderHint.newBuilder()
                 .setNodeId(hint.id().value())
                 .setClientAddress(hint.clientAddress())
+                .setBootId(hint.bootId())
                 .build();
     }
 
     private static LeaderHint fromProto(ClientResponseFrame.LeaderHint hint) throws MalformedFrameException {
-        return new LeaderHint(nodeId(hint.getNodeId()), hint.getClientAddress());
+        return new LeaderHint(nodeId(hint.getNodeId()), hint.getClientAddress(), hint.getBootId());
     }
 
     static ClientRequestFrame.Read.Consistency toProto(ReadConsistency consistency) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.HandshakeAcceptor.Decision;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.raft.port.RaftService;
@@ -32,6 +33,8 @@ final class ClientGate implements HandshakeAcceptor.Gate {
     private final RefusalLog refusals;
     private final Map<Channel, ClientConnection> connections = new ConcurrentHashMap<>();
     private volatile LongSupplier lastIndex = () -> 0;
+    /** Null at a port that does not forward requests. */
+    private volatile LeaderConnections leaders;
 
     /**
      * @param port where these clients connect
@@ -57,6 +60,11 @@ final class ClientGate implements HandshakeAcceptor.Gate {
     /** Tells clients from now on how far the log of this server reaches. */
     void tellLastIndex(LongSupplier newLastIndex) {
         lastIndex = newLastIndex;
+    }
+
+    /** Lets the clients that connect from now on have their requests forwarded. */
+    void forwardBy(LeaderConnections connections) {
+        leaders = connections;
     }
 
     @Override
@@ -88,17 +96,26 @@ final class ClientGate implements HandshakeAcceptor.Gate {
             }
             HelloReply welcome =
                     reply.toBuilder().setLastIndex(lastIndex.getAsLong()).build();
-            return isGreeting ? new Decision(host, welcome, null, 0) : accept(host, welcome, channel, found);
+            if (isGreeting) {
+                return new Decision(host, welcome, null, 0);
+            }
+            LeaderConnections way = leaders;
+            return accept(
+                    host, welcome, channel, way == null ? found : way.serve(found, channel, ClientPurpose.of(hello)));
         };
         // The check of a password ends on another thread.
         return service.isDone() ? service.handle(decision) : service.handleAsync(decision, channel.eventLoop());
     }
 
-    private Decision tooMany(String host, Hello hello) {
-        String reason = "node " + self.nodeId() + " has reached its limit of " + limits.maxConnections()
+    /** Why a node opens no further connection for a client. */
+    static String atLimit(NodeId node, ServiceLimits limits) {
+        return "node " + node + " has reached its limit of " + limits.maxConnections()
                 + " client connections (network.max_connections, by default derived from the heap and the limit of open files);"
                 + " a retry can succeed when other clients have disconnected";
-        HelloReply reply = Handshake.refuse(self, HelloReply.Verdict.TOO_MANY_CLIENTS, reason);
+    }
+
+    private Decision tooMany(String host, Hello hello) {
+        HelloReply reply = Handshake.refuse(self, HelloReply.Verdict.TOO_MANY_CLIENTS, atLimit(self.nodeId(), limits));
         if (!hello.getBootId().isEmpty() && hello.getGroup().isEmpty()) {
             // A client of a preview. The first one shows the reason only with a verdict that it knows.
             reply = reply.toBuilder()
@@ -112,7 +129,7 @@ final class ClientGate implements HandshakeAcceptor.Gate {
     private CompletableFuture<RaftService> serviceFor(Hello hello, Channel channel) {
         RaftService wanted = services.apply(hello);
         return port.onlyNodes()
-                ? wanted.forClient(ClientIdentities.atPortForNodes(channel))
+                ? wanted.forClient(ClientIdentities.atPortForNodes(hello, channel))
                 : ClientIdentities.atPortForClients(hello, channel, wanted).thenCompose(wanted::forClient);
     }
 

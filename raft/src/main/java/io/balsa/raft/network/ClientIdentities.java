@@ -27,9 +27,15 @@ final class ClientIdentities {
 
     private ClientIdentities() {}
 
-    /** A client of the port for nodes. With TLS, that port has checked its certificate. Without TLS, only a firewall keeps others out. */
-    static ClientIdentity atPortForNodes(Channel channel) {
-        return ClientIdentity.member(HandshakeAcceptor.hostOf(channel));
+    /**
+     * A client of the port for nodes. With TLS, that port has checked its certificate. Without TLS, only a firewall keeps others out. Only here
+     * may a connection say whose requests it carries.
+     */
+    static ClientIdentity atPortForNodes(Hello hello, Channel channel) {
+        return hello.getForwardedFor().isEmpty()
+                ? ClientIdentity.member(HandshakeAcceptor.hostOf(channel))
+                : new ClientIdentity(
+                        Frames.printable(hello.getForwardedFor()), Optional.empty(), true, Optional.empty(), true);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.balsa.raft.network;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Adds the handlers to every connection between Balsa's servers and clients, at the end that accepts it and at the end that opens it.
@@ -40,6 +42,30 @@ final class ConnectionPipeline {
         pipeline.addLast(new IdleCheck(idleTimeoutMillis))
                 .addLast(new FrameDecoder())
                 .addLast(handshake);
+    }
+
+    /**
+     * Moves an accepted connection to another event loop, while the other side waits for the reply to its handshake.
+     *
+     * @return completes on that loop; never if the connection closes meanwhile
+     */
+    // A connection that can't be moved is closed.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    static CompletableFuture<Void> move(Channel channel, EventLoop loop, long idleTimeoutMillis) {
+        CompletableFuture<Void> moved = new CompletableFuture<>();
+        ChannelPipeline pipeline = channel.pipeline();
+        // Its timer belongs to the old loop.
+        pipeline.remove(IdleCheck.class);
+        // Netty deregisters in a later task, so the handlers have returned from the current read by then.
+        channel.deregister().addListener(left -> loop.register(channel).addListener(arrived -> {
+            if (arrived.isSuccess() && channel.isActive()) {
+                pipeline.addBefore(pipeline.context(FrameDecoder.class).name(), null, new IdleCheck(idleTimeoutMillis));
+                moved.complete(null);
+            } else {
+                channel.close();
+            }
+        }));
+        return moved;
     }
 
     /**

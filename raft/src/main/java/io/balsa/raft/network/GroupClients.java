@@ -35,6 +35,9 @@ public final class GroupClients {
     private final ClientGate gate;
     private final Map<String, RaftService> services = new ConcurrentHashMap<>();
     private final String whyNoOthers;
+    private final long idleTimeoutMillis;
+    /** Null if forwarded requests stay on the thread of this port. */
+    private volatile NetworkThreads forForwarded;
 
     /**
      * Creates an object without groups, for {@link NettyTransport#serve} or {@link NettyGroupTransports#serve}.
@@ -63,6 +66,7 @@ public final class GroupClients {
             NodeIdentity self, ServiceLimits limits, ClientCapacity capacity, String whyNoOthers, RefusalLog refusals) {
         this.self = Objects.requireNonNull(self, "self");
         this.whyNoOthers = Objects.requireNonNull(whyNoOthers, "whyNoOthers");
+        this.idleTimeoutMillis = limits.idleTimeoutMillis();
         this.gate = new ClientGate(
                 self,
                 TlsPort.FOR_NODES,
@@ -92,7 +96,16 @@ public final class GroupClients {
         if (hello.getGroup().isEmpty()) {
             return refuse(channel, HelloReply.Verdict.WRONG_KIND, whyNoOthers);
         }
-        return gate.decide(hello, channel);
+        NetworkThreads threads = forForwarded;
+        return threads == null || hello.getForwardedFor().isEmpty()
+                ? gate.decide(hello, channel)
+                : ConnectionPipeline.move(channel, threads.nextLoop(), idleTimeoutMillis)
+                        .thenCompose(moved -> gate.decide(hello, channel));
+    }
+
+    /** @param threads of the same kind as those of this port */
+    void serveForwardedOn(NetworkThreads threads) {
+        forForwarded = threads;
     }
 
     private CompletableFuture<HandshakeAcceptor.Decision> refuse(

@@ -318,10 +318,24 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
      * @param clientAddress where that peer accepts all other clients
      */
     public Optional<HostAndPort> groupAddressBeside(String clientAddress) {
-        return connections
-                .facts()
-                .servingGroupsBeside(clientAddress)
-                .flatMap(peer -> connections.addresses().of(peer).stream().findFirst());
+        return connections.facts().servingGroupsBeside(clientAddress).flatMap(this::groupAddressOf);
+    }
+
+    /** The address at which a peer accepts clients of its groups; empty if it does not. */
+    Optional<HostAndPort> groupAddressOf(NodeId peer) {
+        return connections.facts().isServingGroups(peer)
+                ? connections.addresses().of(peer).stream().findFirst()
+                : Optional.empty();
+    }
+
+    /** Makes the hints of this server say that it forwards the requests of clients. */
+    public void setForwarding() {
+        connections.facts().setForwarding();
+    }
+
+    @Override
+    public long bootIdOf(NodeId server) {
+        return connections.facts().bootIdOf(server);
     }
 
     /** Sets the commands that refused servers are told to use; without this call, those of the tool {@code balsa}. */

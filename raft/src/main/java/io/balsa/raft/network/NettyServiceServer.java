@@ -25,6 +25,7 @@ public final class NettyServiceServer implements AutoCloseable {
     private final boolean ownsThreads;
     private final RefusalLog refusals = new RefusalLog(LOG);
     private final ClientGate gate;
+    private final LeaderConnections leaders;
     private final Listener listener;
     private boolean closed;
 
@@ -99,6 +100,8 @@ public final class NettyServiceServer implements AutoCloseable {
         this.threads = threads;
         this.ownsThreads = ownsThreads;
         this.gate = new ClientGate(self, TlsPort.FOR_CLIENTS, hello -> service, limits, capacity, versions, refusals);
+        this.leaders = new LeaderConnections(self, limits, capacity, tls, threads);
+        gate.forwardBy(leaders);
         try {
             this.listener = Listener.open(threads, bind, MAX_HANDSHAKES, this::initialize);
             listener.accept();
@@ -126,6 +129,16 @@ public final class NettyServiceServer implements AutoCloseable {
      */
     public void tellLastIndex(LongSupplier lastIndex) {
         gate.tellLastIndex(lastIndex);
+    }
+
+    /** Forwards requests to the leader from now on, for the clients that ask for it; see {@link Forwarder}. */
+    public void forwardAs(LeaderConnections.Member member) {
+        leaders.begin(member);
+    }
+
+    /** Serves the requests that other members forward on the thread of this port, where they can't delay Raft's messages. */
+    public void serveForwardedOf(GroupClients members) {
+        members.serveForwardedOn(threads);
     }
 
     /** The port on which the server listens. */

@@ -194,6 +194,7 @@ final class PeerConnections {
     private InboundPeer accept(Hello hello) {
         NodeId peer = NodeId.of(hello.getNodeId());
         facts.takesClientsAt(peer, Handshake.address(hello.getClientAddress()));
+        facts.runs(peer, hello.getBootId().toByteArray());
         facts.servesGroups(peer, hello.getServesGroups());
         Optional<HostAndPort> newAddress = Optional.of(Handshake.address(hello.getPeerAddress()))
                 .filter(said -> !said.isEmpty())

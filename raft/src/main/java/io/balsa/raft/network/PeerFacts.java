@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.proto.PeerFrame;
 import io.balsa.raft.storage.KnownFormats;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,12 +23,31 @@ final class PeerFacts implements PeerDirectory {
     /** Servers that accept clients of groups at the port for the other servers. */
     private final Set<NodeId> servingGroups = ConcurrentHashMap.newKeySet();
 
+    private final Map<NodeId, Long> bootIds = new ConcurrentHashMap<>();
     private volatile int commandFormat;
+    private volatile boolean isForwarding;
 
     /** @param formats stores the command formats of the peers */
     PeerFacts(NodeIdentity self, KnownFormats formats) {
         this.self = self;
         this.formats = formats;
+        runs(self.nodeId(), self.bootId());
+    }
+
+    /** Notes the process of a server that has connected. */
+    void runs(NodeId server, byte[] bootId) {
+        // Never 0, which stands for none.
+        bootIds.put(server, ByteBuffer.wrap(bootId).getLong() | 1);
+    }
+
+    /** This server forwards the requests of clients, so its hints may say so. */
+    void setForwarding() {
+        isForwarding = true;
+    }
+
+    @Override
+    public long bootIdOf(NodeId server) {
+        return isForwarding ? bootIds.getOrDefault(server, 0L) : 0;
     }
 
     /** @param address where the peer accepts clients; empty if it does not say, which keeps an earlier address */
@@ -44,6 +64,10 @@ final class PeerFacts implements PeerDirectory {
         } else {
             servingGroups.remove(peer);
         }
+    }
+
+    boolean isServingGroups(NodeId peer) {
+        return servingGroups.contains(peer);
     }
 
     /** The peer with this client address, if it accepts clients of its groups at the port for the other servers. */

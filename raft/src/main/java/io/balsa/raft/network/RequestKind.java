@@ -24,6 +24,9 @@ enum RequestKind {
 
     /** Whether a request may use the memory that is reserved for keep-alives, releases and operators. */
     static boolean isReserved(ClientRequest request) {
+        if (request instanceof ClientRequest.Forward forward) {
+            return isReserved(forward.request());
+        }
         return request instanceof ClientRequest.Propose propose
                 ? propose.isUpkeep()
                 : !(request instanceof ClientRequest.Read || request instanceof ClientRequest.ForPart);
@@ -32,6 +35,8 @@ enum RequestKind {
     static RequestKind of(ClientRequest request) {
         if (request instanceof ClientRequest.Propose propose) {
             return propose.isUpkeep() ? UPKEEP : COMMAND;
+        } else if (request instanceof ClientRequest.Forward forward) {
+            return of(forward.request());
         }
         if (request instanceof ClientRequest.Read read && read.isWatched()) {
             return WATCH;

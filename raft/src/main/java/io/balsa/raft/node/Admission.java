@@ -79,7 +79,9 @@ final class Admission {
             return CompletableFuture.completedFuture(
                     new ClientResponse.Invalid("this node has no part '" + other.part() + "'"));
         }
-        return administer(request, AdminRequest.UNCHECKED);
+        return request instanceof ClientRequest.Forward
+                ? CompletableFuture.completedFuture(new ClientResponse.Invalid("only a client port forwards requests"))
+                : administer(request, AdminRequest.UNCHECKED);
     }
 
     /** Takes a request of an administrator. See {@link AdminRequest} for the parameters. */

@@ -245,7 +245,9 @@ final class NodeMachinery {
 
     /** The leader that this node knows, and where it takes clients. */
     Optional<LeaderHint> leaderHint() {
-        return driver.observed().leader().map(leader -> new LeaderHint(leader, clientAddressOf(leader)));
+        return driver.observed()
+                .leader()
+                .map(leader -> new LeaderHint(leader, clientAddressOf(leader), node.directory.bootIdOf(leader)));
     }
 
     private String clientAddressOf(NodeId member) {

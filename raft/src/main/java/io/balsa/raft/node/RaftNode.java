@@ -11,6 +11,7 @@ import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.KnownMembers;
+import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.MemoryBudget;
@@ -282,6 +283,11 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 .filter(member -> member.equals(id)
                         || description.transport.obstacle(member).isEmpty())
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The leader that this node follows or is; empty if it knows none, or takes no part. Cheaper than {@link #status}. */
+    public Optional<LeaderHint> leader() {
+        return life.isRunning() && exclusion().isEmpty() ? machinery.leaderHint() : Optional.empty();
     }
 
     /** The status of this node. A node that has stopped is a follower without a leader. */

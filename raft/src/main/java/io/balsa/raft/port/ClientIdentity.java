@@ -10,13 +10,24 @@ import java.util.Optional;
  * @param certificateName the common name of its certificate, which the server's authority has signed; empty without a certificate
  * @param isMember whether it is a member of the cluster, so that the rights of its user were checked there
  * @param credentials empty if it has sent none
+ * @param isForwarded whether it is a member that forwards the requests of one client. Then {@code host} is the address of that client
  */
 public record ClientIdentity(
-        String host, Optional<String> certificateName, boolean isMember, Optional<Credentials> credentials) {
+        String host,
+        Optional<String> certificateName,
+        boolean isMember,
+        Optional<Credentials> credentials,
+        boolean isForwarded) {
     public ClientIdentity {
         Objects.requireNonNull(host, "host");
         Objects.requireNonNull(certificateName, "certificateName");
         Objects.requireNonNull(credentials, "credentials");
+    }
+
+    /** A client that sends its own requests. */
+    public ClientIdentity(
+            String host, Optional<String> certificateName, boolean isMember, Optional<Credentials> credentials) {
+        this(host, certificateName, isMember, credentials, false);
     }
 
     /** A client that has shown nothing. */

@@ -129,6 +129,34 @@ public sealed interface ClientRequest {
         }
     }
 
+    /**
+     * Ask a follower to forward a request to its leader, and to return the leader's response. A server that leads, knows no leader or
+     * {@linkplain LeaderHint#canForward can't forward} responds as it does to the request itself.
+     *
+     * @param request a command, an administrator's request, or {@link Status}. Followers serve all other requests themselves
+     */
+    record Forward(ClientRequest request) implements ClientRequest {
+        public Forward {
+            if (!allows(request)) {
+                throw new IllegalArgumentException(
+                        "a request of the kind " + request.getClass().getSimpleName() + " is not forwarded");
+            }
+        }
+
+        /** Whether such a request can be forwarded. */
+        public static boolean allows(ClientRequest request) {
+            return request instanceof Propose
+                    || request instanceof ChangeMembership
+                    || request instanceof TransferLeadership
+                    || request instanceof Status;
+        }
+
+        @Override
+        public boolean isChange() {
+            return request.isChange();
+        }
+    }
+
     /** Ask for the server's {@link NodeStatus}. */
     record Status() implements ClientRequest {
         @Override

@@ -7,10 +7,21 @@ import java.util.Objects;
  * The leader that a server knows.
  *
  * @param clientAddress {@code host:port} where the leader accepts clients; empty if unknown
+ * @param bootId identifies the leader's process, since the address may lead a client to another one; 0 unless the server can forward
  */
-public record LeaderHint(NodeId id, String clientAddress) {
+public record LeaderHint(NodeId id, String clientAddress, long bootId) {
     public LeaderHint {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(clientAddress, "clientAddress");
+    }
+
+    /** The hint of a server that does not forward requests. */
+    public LeaderHint(NodeId id, String clientAddress) {
+        this(id, clientAddress, 0);
+    }
+
+    /** Whether the server that gave this hint understands {@link ClientRequest.Forward}. */
+    public boolean canForward() {
+        return bootId != 0;
     }
 }

@@ -17,6 +17,11 @@ public interface PeerDirectory {
         return 0;
     }
 
+    /** The {@link LeaderHint#bootId} for a server; 0 if it is unknown, or if this server does not forward requests. */
+    default long bootIdOf(NodeId server) {
+        return 0;
+    }
+
     /** A directory without any facts. */
     PeerDirectory UNKNOWN = peer -> "";
 }

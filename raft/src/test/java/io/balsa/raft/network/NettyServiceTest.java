@@ -92,7 +92,10 @@ class NettyServiceTest {
                 }
                 CompletableFuture<ClientResponse> answer = client.submit(request);
                 FakeService.Parked parked = service.parked.take();
-                assertThat(parked.request()).usingRecursiveComparison().isEqualTo(request);
+                // Without a leader to forward to, the port serves the request itself.
+                assertThat(parked.request())
+                        .usingRecursiveComparison()
+                        .isEqualTo(request instanceof ClientRequest.Forward forward ? forward.request() : request);
                 parked.answer().complete(response);
                 assertThat(get(answer)).usingRecursiveComparison().isEqualTo(response);
             }

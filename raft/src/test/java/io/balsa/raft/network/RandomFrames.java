@@ -119,6 +119,8 @@ final class RandomFrames {
                 new ClientRequest.Propose(bytes(), random.nextBoolean(), trace()),
                 new ClientRequest.Read(consistency, notNegative(), bytes(), positive(), trace()),
                 new ClientRequest.Status(),
+                new ClientRequest.Forward(new ClientRequest.Propose(bytes(), random.nextBoolean(), trace())),
+                new ClientRequest.Forward(new ClientRequest.Status()),
                 new ClientRequest.SnapshotPart(positive(), notNegative()),
                 new ClientRequest.ForPart("part", bytes(), random.nextBoolean(), positive()),
                 new ClientRequest.ChangeMembership(change()),
@@ -136,7 +138,7 @@ final class RandomFrames {
     List<ClientResponse> everyResponse() {
         Optional<LeaderHint> leader = random.nextBoolean()
                 ? Optional.empty()
-                : Optional.of(new LeaderHint(nodeId(), "host:" + random.nextInt(100)));
+                : Optional.of(new LeaderHint(nodeId(), "host:" + random.nextInt(100), random.nextLong()));
         List<MemberProgress> progress = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
             progress.add(new MemberProgress(

@@ -62,11 +62,11 @@ final class AccessGate implements RaftService {
         return new UserService(this, service.forClient(host), ClientIdentity.anonymous(host));
     }
 
-    /** A member that has not come to the port for clients has checked its requests itself. */
+    /** A member that has not come to the port for clients has checked its requests itself. Those that it forwards count for their client's limits. */
     @Override
     public CompletableFuture<RaftService> forClient(ClientIdentity client) {
         if (client.isMember() && client.certificateName().isEmpty()) {
-            return CompletableFuture.completedFuture(service);
+            return CompletableFuture.completedFuture(client.isForwarded() ? service.forClient(client.host()) : service);
         }
         return user(client).thenApply(user -> user);
     }
@@ -83,6 +83,15 @@ final class AccessGate implements RaftService {
                         .thenApply(login -> new UserService(this, service.forClient(client.host()), client, login)),
                 user);
         return user;
+    }
+
+    /**
+     * Puts the checks of a client before its connection to the leader.
+     *
+     * @param client the service that this gate gave to a client of the client port
+     */
+    RaftService forwarded(RaftService client, RaftService leader) {
+        return new ForwardedRequests(rules, ((UserService) client).at(leader));
     }
 
     // ---- for the services of users ---------------------------------------------------------------------------------

@@ -10,6 +10,7 @@ import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
+import io.balsa.raft.network.LeaderConnections;
 import io.balsa.raft.network.NettyServiceServer;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.ServiceLimits;
@@ -96,7 +97,8 @@ final class NodeAssembly {
                         tls));
         String clientAddress = address(clientHost, server.port());
         NettyTransport transport = parts.connect(clientAddress, members, limits, tls);
-        serveMembers(transport, parts.identity(clientAddress), gate, clientLimits, capacity);
+        server.serveForwardedOf(serveMembers(transport, parts.identity(clientAddress), gate, clientLimits, capacity));
+        transport.setForwarding();
         transport.setMaxStateBytes(description.maxStateBytes);
         transport.setCommandFormat(FormatVersions.COMMAND);
         RaftNode node = parts.start(builder -> builder.transport(description.transport.apply(transport))
@@ -113,6 +115,7 @@ final class NodeAssembly {
                     "restoring of lost members",
                     new LostMembers(id, node::status, transport::onNewDisks, node::changeMembership).begin());
         }
+        server.forwardAs(new LeaderConnections.Member(node::leader, transport, NodeSessions.GROUP, gate::forwarded));
         service.node = Optional.of(node);
         server.tellLastIndex(() -> node.status().lastIndex());
         LOG.info("node {} of cluster {} takes clients at {}", id, settings.clusterId, clientAddress);
@@ -138,10 +141,10 @@ final class NodeAssembly {
     }
 
     /**
-     * Accepts the sessions of other members on the port for members, where they need no user. A client port that changes with each start
+     * Accepts the sessions of other members, and the requests that they forward, on the port for members, where they need no user. A client port that changes with each start
      * may also be behind a firewall.
      */
-    private void serveMembers(
+    private GroupClients serveMembers(
             NettyTransport transport,
             NodeIdentity self,
             RaftService service,
@@ -154,6 +157,7 @@ final class NodeAssembly {
                 "this is the port for the other servers; clients connect to " + self.clientAddress());
         members.begin(NodeSessions.GROUP, service);
         transport.serve(members);
+        return members;
     }
 
     static TransportLimits transportLimits(Duration rpcTimeout) {

@@ -205,6 +205,8 @@ class DemandsTest {
                 ClientRequest.Propose.class, "unknown command: ADMINISTER",
                 ClientRequest.Read.class, "unknown query: ADMINISTER",
                 ClientRequest.Status.class, "status: each user",
+                // The client port unwraps it before any check.
+                ClientRequest.Forward.class, "unknown: ADMINISTER",
                 ClientRequest.ForPart.class, "unknown: ADMINISTER",
                 ClientRequest.SnapshotPart.class, "backup save: ADMINISTER",
                 ClientRequest.ChangeMembership.class, "member change: ADMINISTER",
@@ -214,6 +216,7 @@ class DemandsTest {
                 new ClientRequest.Read(ReadConsistency.LOCAL, 0, new byte[0], 1),
                 new ClientRequest.Status(),
                 new ClientRequest.ForPart("maps", new byte[0], false, 1),
+                new ClientRequest.Forward(new ClientRequest.Status()),
                 ClientRequest.SnapshotPart.FIRST,
                 new ClientRequest.ChangeMembership(new MembershipChange.Remove(NodeId.of("n1"))),
                 new ClientRequest.TransferLeadership(Optional.empty()));

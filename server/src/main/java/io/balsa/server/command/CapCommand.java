@@ -7,6 +7,8 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.CommandFailure;
@@ -115,9 +117,21 @@ public final class CapCommand {
                 Function<HostAndPort, NettyRaftService> connector = cluster.connector(limits, threads);
                 addresses.forEach((id, address) -> {
                     try (NettyRaftService node = connector.apply(address)) {
+                        requireNode(id, address, node);
                         change.accept(id, node);
                     }
                 });
+            }
+        }
+
+        /** Behind a load balancer, this connection may have reached another node than the last one did. */
+        private static void requireNode(NodeId id, HostAndPort address, RaftService node) {
+            if (node.submit(new ClientRequest.Status()).join() instanceof ClientResponse.Status there
+                    && !there.status().id().equals(id)) {
+                throw new CommandFailure(
+                        ExitCode.NOT_APPLIED,
+                        address + " now leads to node " + there.status().id() + ", not to " + id
+                                + "; this command changes one node, so --cluster must have its own address");
             }
         }
 

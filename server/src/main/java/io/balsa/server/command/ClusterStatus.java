@@ -41,8 +41,14 @@ import java.util.stream.Stream;
 /**
  * The status of each node of a cluster, as the node answered. After a recovery, nodes of the former cluster may answer too. Then everything but
  * {@link #answers} is about the later cluster alone.
+ *
+ * @param report stands in for the members that run, and can't be reached at the addresses that they advertise; empty if there are none
  */
-record ClusterStatus(List<Answer> answers) {
+record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
+    ClusterStatus(List<Answer> answers) {
+        this(answers, Optional.empty());
+    }
+
     /**
      * The answer of one node, or the reason why there is none.
      *
@@ -112,7 +118,7 @@ record ClusterStatus(List<Answer> answers) {
             Function<Function<HostAndPort, NettyRaftService>, ClusterStatus> questions) {
         long timeoutMillis = timeout.toMillis();
         ServiceConnectionLimits usual = ServiceConnectionLimits.DEFAULT;
-        // No other node can answer for this one, so each step may take all of the time.
+        // No other node can answer for one that the user has named, so each step may take all of the time.
         ServiceConnectionLimits limits = new ServiceConnectionLimits(
                 usual.maxFrameBytes(),
                 timeoutMillis,
@@ -123,7 +129,11 @@ record ClusterStatus(List<Answer> answers) {
         Map<HostAndPort, NettyRaftService> open = new HashMap<>();
         try (NetworkThreads threads = NetworkThreads.create("status", 1)) {
             Function<HostAndPort, NettyRaftService> connector = cluster.connectorToAny(limits, threads);
-            ClusterStatus view = questions.apply(address -> open.computeIfAbsent(address, connector));
+            Function<HostAndPort, NettyRaftService> toAdvertised = cluster.connectorToAny(
+                    limits.withConnectTimeoutMillis(Math.min(timeoutMillis, usual.connectTimeoutMillis())), threads);
+            List<HostAndPort> named = cluster.endpoints();
+            ClusterStatus view = questions.apply(
+                    address -> open.computeIfAbsent(address, named.contains(address) ? connector : toAdvertised));
             open.values().forEach(NettyRaftService::close);
             return view;
         }
@@ -134,6 +144,7 @@ record ClusterStatus(List<Answer> answers) {
             Cluster cluster,
             Function<HostAndPort, NettyRaftService> nodes,
             Function<ClusterStatus, Collection<NodeId>> missing) {
+        long sinceNanos = System.nanoTime();
         List<Answer> answers = new ArrayList<>();
         List<HostAndPort> next = cluster.endpoints();
         while (!next.isEmpty()) {
@@ -148,7 +159,62 @@ record ClusterStatus(List<Answer> answers) {
                     .distinct()
                     .toList();
         }
-        return new ClusterStatus(List.copyOf(answers));
+        int named = cluster.endpoints().size();
+        ClusterStatus first = new ClusterStatus(answers.subList(0, named));
+        return first.completedBy(answers.subList(named, answers.size()), missing.apply(first), nodes, sinceNanos);
+    }
+
+    /**
+     * Adds the answers from advertised addresses to those of the named nodes. From the user's network such an address may lead nowhere, or to
+     * another cluster. Then the leader reports on the member. A named node must answer itself.
+     *
+     * @param wanted the members that the named nodes have left to ask
+     */
+    private ClusterStatus completedBy(
+            List<Answer> advertised,
+            Collection<NodeId> wanted,
+            Function<HostAndPort, NettyRaftService> nodes,
+            long sinceNanos) {
+        Set<NodeId> unreached = new TreeSet<>(wanted);
+        unreached.removeAll(failures().keySet());
+        advertised.forEach(answer ->
+                answer.status().filter(this::hasSameLeader).ifPresent(status -> unreached.remove(status.id())));
+        Optional<LeaderReport> found = answers.stream()
+                .filter(answer -> !unreached.isEmpty()
+                        && answer.status()
+                                .filter(status -> status.leader().isPresent() && hasSameLeader(status))
+                                .isPresent())
+                .findFirst()
+                .flatMap(asked -> LeaderReport.ask(
+                        asked.status().orElseThrow().id(), nodes.apply(asked.address()), unreached, sinceNanos))
+                .filter(made -> !made.alive().isEmpty());
+        List<HostAndPort> reported = found.stream()
+                .flatMap(made -> made.alive().stream())
+                .map(addresses()::get)
+                .toList();
+        List<Answer> all = new ArrayList<>(answers);
+        for (Answer answer : advertised) {
+            all.add(
+                    answer.status().isPresent() && reported.contains(answer.address())
+                            ? Answer.failed(
+                                    answer.address(),
+                                    Optional.empty(),
+                                    answer.address() + ": another node answers there")
+                            : answer);
+        }
+        return new ClusterStatus(List.copyOf(all), found);
+    }
+
+    /** Two clusters may have the same id and the same names, but not the same leader's process. Older servers do not name that. */
+    private boolean hasSameLeader(NodeStatus status) {
+        long own = leader().map(LeaderHint::bootId).orElse(0L);
+        long other = status.leader().map(LeaderHint::bootId).orElse(0L);
+        return isInThisCluster(status) && (own == other || own == 0 || other == 0);
+    }
+
+    /** The members that only the leader's report shows to be running. */
+    Set<NodeId> reported() {
+        return report.map(LeaderReport::alive).orElse(Set.of());
     }
 
     /** Where the members take clients, as far as the nodes that answered know. */
@@ -169,12 +235,28 @@ record ClusterStatus(List<Answer> answers) {
                 .filter(answer -> answer.status().isEmpty() && answer.address().equals(address))
                 .findFirst()
                 .ifPresent(answer -> failures.put(member, answer.failure())));
+        failures.keySet().removeAll(reported());
         return failures;
     }
 
     /** How well the cluster works. Meaningful only if all members were asked. */
     ClusterHealth health() {
-        return ClusterHealth.of(statuses(), failures());
+        ClusterHealth health = ClusterHealth.of(statuses(), failures());
+        return report.map(LeaderReport::note)
+                .or(this::noteOfOlderNode)
+                .map(health::withWarning)
+                .orElse(health);
+    }
+
+    /** Explains why there is no report, if the only node that answered is too old to forward. */
+    private Optional<String> noteOfOlderNode() {
+        List<NodeStatus> statuses = statuses();
+        return leader().filter(leader -> !leader.canForward()
+                        && statuses.size() == 1
+                        && failures().containsKey(leader.id()))
+                .map(leader ->
+                        "node " + statuses.get(0).id() + " runs a version of Balsa that can't forward requests to the"
+                                + " leader: upgrade it, or ask from where all nodes can be reached");
     }
 
     /** Fails if the cluster has no leader, or less than {@link #health()} must have. */
@@ -190,7 +272,7 @@ record ClusterStatus(List<Answer> answers) {
 
     /** Whether the nodes refuse the user, which waiting does not change. */
     boolean isDenied() {
-        return answers.stream().anyMatch(Answer::isDenied);
+        return report.isEmpty() && answers.stream().anyMatch(Answer::isDenied);
     }
 
     /** Fails if no node answered. */
@@ -277,8 +359,9 @@ record ClusterStatus(List<Answer> answers) {
     }
 
     List<NodeStatus> statuses() {
-        return answers.stream()
-                .flatMap(answer -> answer.status().stream())
+        Stream<NodeStatus> forwarded =
+                report.map(LeaderReport::leader).filter(leader -> reported().contains(leader.id())).stream();
+        return Stream.concat(answers.stream().flatMap(answer -> answer.status().stream()), forwarded)
                 .filter(this::isInThisCluster)
                 .toList();
     }
@@ -312,7 +395,7 @@ record ClusterStatus(List<Answer> answers) {
         return statuses().stream().mapToLong(NodeStatus::term).max().orElse(0);
     }
 
-    /** The members that did not answer. */
+    /** The members that did not answer, and that no report shows to be running. */
     Set<NodeId> silent() {
         Set<NodeId> silent = new TreeSet<>();
         best().ifPresent(status -> silent.addAll(status.configuration().members()));
@@ -320,6 +403,7 @@ record ClusterStatus(List<Answer> answers) {
         statuses()
                 .forEach(status ->
                         silent.removeIf(id -> id.name().equals(status.id().name())));
+        silent.removeAll(reported());
         return silent;
     }
 

@@ -52,6 +52,7 @@ public final class StatusCommand extends ClusterCommand {
                                 .map(answer -> json(answer, view))
                                 .toList())
                 .with("silent", view.silent())
+                .withIf(view.report().isPresent(), "reportedByLeader", view.reported())
                 .with("health", view.health().json(OptionalInt.empty()));
     }
 
@@ -110,6 +111,11 @@ public final class StatusCommand extends ClusterCommand {
                 rows.add(areSeveral ? with(row, status.clusterId()) : row);
             });
         }
+        for (NodeId member : view.reported()) {
+            List<String> row = row(
+                    addresses.get(member), member, view.report().orElseThrow().leader());
+            rows.add(areSeveral ? with(row, view.clusterId().orElseThrow()) : row);
+        }
         for (NodeId silent : view.silent()) {
             HostAndPort address = addresses.get(silent);
             List<String> row = List.of(
@@ -128,8 +134,11 @@ public final class StatusCommand extends ClusterCommand {
         }
         ClusterHealth health = view.health();
         Collection<String> failures = view.failures().values();
+        List<HostAndPort> reported =
+                view.reported().stream().map(addresses::get).toList();
         view.answers().stream()
                 .filter(answer -> answer.status().isEmpty() && !failures.contains(answer.failure()))
+                .filter(answer -> !reported.contains(answer.address()))
                 .forEach(answer -> lines.add("no answer: " + answer.failure()));
         view.silent().stream()
                 .filter(silent -> !addresses.containsKey(silent))
@@ -167,6 +176,18 @@ public final class StatusCommand extends ClusterCommand {
                 Long.toString(status.term()),
                 Long.toString(status.lastApplied()),
                 status.version().orElse("-"));
+    }
+
+    /** The row of a member that the leader has reported on. */
+    private static List<String> row(HostAndPort address, NodeId member, NodeStatus leader) {
+        boolean isLeader = member.equals(leader.id());
+        return List.of(
+                address == null ? "unknown address" : address.toString(),
+                member.toString(),
+                isLeader ? "leader" : "follower",
+                Long.toString(leader.term()),
+                isLeader ? Long.toString(leader.lastApplied()) : "-",
+                isLeader ? leader.version().orElse("-") : "-");
     }
 
     /** The role of the node. A node that the others exclude has a role that says so. */

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 public record ClusterHealth(
         Optional<NodeId> leader, int voters, int working, int survives, List<String> problems, List<String> warnings) {
     /** A leader hears from each follower several times within this time. */
-    private static final long SILENT_MILLIS = 2_000;
+    public static final long SILENT_MILLIS = 2_000;
 
     /** A node applies so many entries within some milliseconds. A busy one is always a little behind. */
     private static final long NEARLY_ALL = 10_000;
@@ -71,6 +71,17 @@ public record ClusterHealth(
                 members.isJoint() ? Math.min(survives, spare(members.outgoingVoters(), problems)) : survives,
                 Stream.concat(problems.values().stream(), fullPorts(answers)).toList(),
                 warnings(best, answers));
+    }
+
+    /** The same verdict with one more warning. */
+    public ClusterHealth withWarning(String warning) {
+        return new ClusterHealth(
+                leader,
+                voters,
+                working,
+                survives,
+                problems,
+                Stream.concat(Stream.of(warning), warnings.stream()).toList());
     }
 
     /** Such a node still votes and serves the clients that it has, so it does not lower {@link #survives}. */

@@ -21,6 +21,10 @@ final class Candidates {
         this.random = random;
     }
 
+    Candidates with(Chooser amended) {
+        return new Candidates(amended, members, random);
+    }
+
     Member choose(CallRequest request) {
         Member first = chooser.choose(request, 0);
         return request.avoids(first) ? another(request, first) : first;
@@ -36,7 +40,7 @@ final class Candidates {
         int start = (int) Long.remainderUnsigned(random.getAsLong(), members.length);
         for (int i = 0; i < members.length; i++) {
             Member next = members[(start + i) % members.length];
-            if (!request.avoids(next)) {
+            if (!request.avoids(next) && next.place() != Member.NOWHERE) {
                 return next;
             }
         }

@@ -1,6 +1,5 @@
 package io.balsa.discovery.balance;
 
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -26,10 +25,9 @@ final class ConsistentHash implements Chooser {
     private final double sum;
     private final AtomicInteger allOpen;
 
-    /** @param slots the slots of the previous members */
-    ConsistentHash(List<Member> members, HashSlots slots, AtomicInteger allOpen) {
-        this.owners = slots.place(members);
-        this.sum = members.stream().mapToDouble(Member::share).sum();
+    ConsistentHash(HashSlots slots, AtomicInteger allOpen) {
+        this.owners = slots.owners();
+        this.sum = slots.sum();
         this.allOpen = allOpen;
     }
 

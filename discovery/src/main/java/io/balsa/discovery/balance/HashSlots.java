@@ -1,7 +1,7 @@
 package io.balsa.discovery.balance;
 
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,63 +27,114 @@ final class HashSlots {
 
     private final Member[] owners = new Member[COUNT];
     private final double[] arrivals = new double[COUNT];
-    /** The shares for which the owners were found. */
-    private Map<Member, Double> placed = Map.of();
-    /** The owners as last returned. */
+    // The members for which the owners were found, with the numbers that the inner loop needs side by side in memory.
+    private final Map<Member, Integer> positions = new HashMap<>();
+    private Member[] members = new Member[1];
+    private long[] seeds = new long[1];
+    private double[] shares = new double[1];
+    private double sum;
+
+    /** The owners as last returned; null after a change. */
     private Member[] result;
 
-    /** The owners of the slots for these members and their present shares. This takes longest if many shares have changed. */
-    Member[] place(List<Member> members) {
-        Map<Member, Double> wanted = new HashMap<>();
-        members.forEach(member -> wanted.put(member, member.share()));
-        if (!wanted.equals(placed)) {
-            place(members, wanted);
-            placed = wanted;
+    /** Finds the owners for these members and their current shares. This takes longest if many shares have changed. */
+    void place(List<Member> wanted) {
+        Set<Member> leaving = new HashSet<>(positions.keySet());
+        List<Member> joining = new ArrayList<>();
+        for (Member member : wanted) {
+            Integer position = positions.get(member);
+            if (position != null && shares[position] == member.share()) {
+                leaving.remove(member);
+            } else {
+                joining.add(member);
+            }
+        }
+        change(leaving, joining);
+        // Without the rounding errors of earlier changes.
+        sum = Arrays.stream(shares, 0, positions.size()).sum();
+    }
+
+    /**
+     * Takes the same time per member however many others there are: a member owns fewer slots when more contend for each.
+     *
+     * @param leaving may have members that own nothing
+     * @param joining with their current shares
+     */
+    void change(Set<Member> leaving, List<Member> joining) {
+        if (leaving.isEmpty() && joining.isEmpty()) {
+            return;
+        }
+        leaving.forEach(this::remove);
+        int staying = positions.size();
+        joining.forEach(this::append);
+        Member onlyLeaving = leaving.size() == 1 ? leaving.iterator().next() : null;
+        for (int slot = 0; slot < COUNT; slot++) {
+            // The set would have to fetch each owner from the heap.
+            Member owner = owners[slot];
+            boolean isVacant = owner == null || (leaving.size() > 1 ? leaving.contains(owner) : owner == onlyLeaving);
+            if (isVacant) {
+                arrivals[slot] = Double.POSITIVE_INFINITY;
+            }
+            offer(slot, isVacant ? 0 : staying, positions.size());
+        }
+        result = null;
+    }
+
+    /** The owner of each slot. Later changes leave the array alone. */
+    Member[] owners() {
+        if (result == null) {
             result = owners.clone();
         }
         return result;
     }
 
-    private void place(List<Member> members, Map<Member, Double> wanted) {
-        Set<Member> staying = new HashSet<>(members);
-        staying.removeIf(member -> !wanted.get(member).equals(placed.get(member)));
-        Contenders stayed = new Contenders(staying, wanted);
-        Contenders joining = new Contenders(
-                members.stream().filter(member -> !staying.contains(member)).toList(), wanted);
-        for (int slot = 0; slot < COUNT; slot++) {
-            if (!staying.contains(owners[slot])) {
-                arrivals[slot] = Double.POSITIVE_INFINITY;
-                offer(slot, stayed);
-            }
-            offer(slot, joining);
-        }
+    /** The sum of all shares. */
+    double sum() {
+        return sum;
     }
 
-    private void offer(int slot, Contenders contenders) {
-        for (int i = 0; i < contenders.seeds.length; i++) {
-            double random = ((Hash.mix(contenders.seeds[i] + slot * Hash.GOLDEN) >>> 11) + HALF) * UNIT;
-            double share = contenders.shares[i];
+    private void remove(Member member) {
+        Integer position = positions.remove(member);
+        if (position == null) {
+            return;
+        }
+        sum -= shares[position];
+        int last = positions.size();
+        if (position < last) {
+            members[position] = members[last];
+            seeds[position] = seeds[last];
+            shares[position] = shares[last];
+            positions.put(members[position], position);
+        }
+        members[last] = null;
+    }
+
+    private void append(Member member) {
+        int position = positions.size();
+        if (position == members.length) {
+            members = Arrays.copyOf(members, 2 * position);
+            seeds = Arrays.copyOf(seeds, 2 * position);
+            shares = Arrays.copyOf(shares, 2 * position);
+        }
+        positions.put(member, position);
+        members[position] = member;
+        seeds[position] = member.seed();
+        shares[position] = member.share();
+        sum += shares[position];
+    }
+
+    /** Lets the members in a range of positions contend for a slot. */
+    private void offer(int slot, int from, int to) {
+        for (int i = from; i < to; i++) {
+            double random = ((Hash.mix(seeds[i] + slot * Hash.GOLDEN) >>> 11) + HALF) * UNIT;
             // Avoid the slow logarithm if possible: -ln(x) is never less than 1 - x.
-            if (1 - random < arrivals[slot] * share) {
-                double arrival = -StrictMath.log(random) / share;
+            if (1 - random < arrivals[slot] * shares[i]) {
+                double arrival = -StrictMath.log(random) / shares[i];
                 if (arrival < arrivals[slot]) {
                     arrivals[slot] = arrival;
-                    owners[slot] = contenders.members[i];
+                    owners[slot] = members[i];
                 }
             }
-        }
-    }
-
-    /** Members with the numbers that the inner loop needs, side by side in memory. */
-    private static final class Contenders {
-        private final Member[] members;
-        private final long[] seeds;
-        private final double[] shares;
-
-        Contenders(Collection<Member> members, Map<Member, Double> shares) {
-            this.members = members.toArray(Member[]::new);
-            this.seeds = Arrays.stream(this.members).mapToLong(Member::seed).toArray();
-            this.shares = Arrays.stream(this.members).mapToDouble(shares::get).toArray();
         }
     }
 }

@@ -8,6 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * metadata changes.
  */
 final class Member {
+    /** The {@link #place} of a member that the last rebuild has included. */
+    static final int IN_CHOOSER = -1;
+
+    /** The {@link #place} of a member that gets no calls. */
+    static final int NOWHERE = -2;
+
     private final String id;
     private final long seed;
     private final Pool pool;
@@ -20,6 +26,7 @@ final class Member {
     private volatile int weight;
     private volatile double capacity;
     private volatile double share;
+    private volatile int place = NOWHERE;
 
     Member(ServiceInstance instance, Pool pool, AtomicInteger allOpen) {
         this.id = instance.id();
@@ -74,6 +81,15 @@ final class Member {
 
     void setShare(double newShare) {
         share = newShare;
+    }
+
+    /** One of the two constants, or its position in the {@link Amendments}. */
+    int place() {
+        return place;
+    }
+
+    void setPlace(int newPlace) {
+        place = newPlace;
     }
 
     int open() {

@@ -12,8 +12,10 @@ import io.balsa.statemachine.session.ServiceStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The members of one service. Decides which of them can be chosen now, and the share of calls of each. Creates new
  * {@link Candidates} after each change, and when a slow start or an ejection needs it. Choices read them without a lock.
+ *
+ * <p>A rebuild visits all members. So a large pool applies a change to its member alone ({@link #amend}), and rebuilds less often the larger it is.
  */
 final class Pool {
     private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
@@ -36,6 +40,12 @@ final class Pool {
     private static final int PAUSE_FACTOR = 10;
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A smaller pool is rebuilt after each change. */
+    private static final int MIN_AMENDED_MEMBERS = 256;
+
+    /** A large pool waits this long per member for a routine rebuild, so these take the same CPU time per second at any size. */
+    private static final long REBUILD_NANOS_PER_MEMBER = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final String service;
     private final LoadBalancerConfig config;
@@ -60,6 +70,12 @@ final class Pool {
 
     private long renewalNanos;
     private boolean isPostponed;
+
+    /** The changes since the last rebuild; null if the next change needs one. */
+    private Amendments amendments;
+
+    /** Whether a routine rebuild is scheduled. */
+    private boolean isRebuildDue;
 
     /** Null until the first list, and after {@link #forget}. */
     private volatile Candidates candidates;
@@ -88,13 +104,78 @@ final class Pool {
         if (update instanceof Listed listed) {
             list(listed.list().instances());
         } else if (update instanceof Changed changed) {
+            String id = changed.instance().id();
+            Member before = members.get(id);
+            weightedCount -= before != null && before.weight() > 0 ? 1 : 0;
             if (changed.kind() == Kind.REMOVED) {
-                remove(changed.instance().id());
+                remove(id);
             } else {
                 put(changed.instance());
             }
-            renewSoon();
+            Member after = members.get(id);
+            weightedCount += after != null && after.weight() > 0 ? 1 : 0;
+            if (!amend(before, after)) {
+                amendments = null;
+                renewSoon();
+            }
         }
+    }
+
+    /**
+     * Applies the change of one instance at once, in constant time. The balance of zones, and whether unhealthy members get calls, stay as
+     * they are until the next rebuild.
+     *
+     * @param before its member before the change, or null
+     * @param after its member now, or null
+     * @return false if a rebuild is needed instead
+     */
+    private boolean amend(Member before, Member after) {
+        if (amendments == null || candidates == null || isClosed) {
+            return false;
+        }
+        long now = timer.nanoTime();
+        boolean isUsable =
+                after != null && after.weight() > 0 && !ejections.isOut(after) && (isProtecting || isWell(after));
+        double capacity = isUsable ? slowStart.capacityOf(after, now) : 0;
+        double share = isUsable ? zones.shareOf(after, capacity) : 0;
+        double shareBefore = before == null || before.place() == Member.NOWHERE ? 0 : before.share();
+        if (before == after && share > 0 && share == shareBefore) {
+            scheduleRebuild(now);
+            return true;
+        }
+        if (!amendments.admit(shareBefore + share)) {
+            return false;
+        }
+        if (before != null) {
+            before.setPlace(Member.NOWHERE);
+        }
+        if (isUsable) {
+            after.setCapacity(capacity);
+            after.setShare(share);
+            amendments.add(after);
+        }
+        if (slots != null) {
+            slots.change(before == null ? Set.of() : Set.of(before), share > 0 ? List.of(after) : List.of());
+        }
+        candidates = candidates.with(slots == null ? amendments.chooser() : new ConsistentHash(slots, allOpen));
+        scheduleRebuild(now);
+        return true;
+    }
+
+    private void scheduleRebuild(long now) {
+        if (!isRebuildDue) {
+            isRebuildDue = true;
+            scheduleRenewal(Math.min(members.size() * REBUILD_NANOS_PER_MEMBER, ejections.nextNanos(now)));
+        }
+    }
+
+    private void scheduleRenewal(long delayNanos) {
+        cancelNext.run();
+        cancelNext = delayNanos == Long.MAX_VALUE ? () -> {} : timer.schedule(delayNanos, this::timePassed);
+    }
+
+    private static boolean isWell(Member member) {
+        return member.instance().status() != ServiceStatus.UNHEALTHY;
     }
 
     synchronized void list(Collection<ServiceInstance> instances) {
@@ -169,8 +250,7 @@ final class Pool {
             renew();
         } else if (!isPostponed && !isClosed) {
             isPostponed = true;
-            cancelNext.run();
-            cancelNext = timer.schedule(rest, this::timePassed);
+            scheduleRenewal(rest);
         }
     }
 
@@ -187,10 +267,15 @@ final class Pool {
         List<Member> usable = usable(weighted);
         slowStart.apply(usable, now);
         zones.apply(weighted, usable);
+        amendments = null;
         candidates = usable.isEmpty() ? empty() : candidatesOf(usable);
-        cancelNext.run();
-        long next = Math.min(slowStart.nextNanos(), ejections.nextNanos(now));
-        cancelNext = next == Long.MAX_VALUE ? () -> {} : timer.schedule(next, this::timePassed);
+        // Only now, since the former candidates read the places.
+        Set<Member> isUsable = new HashSet<>(usable);
+        members.values()
+                .forEach(member -> member.setPlace(isUsable.contains(member) ? Member.IN_CHOOSER : Member.NOWHERE));
+        long routineNanos = amendments == null ? 0 : members.size() * REBUILD_NANOS_PER_MEMBER;
+        scheduleRenewal(Math.min(Math.max(routineNanos, slowStart.nextNanos()), ejections.nextNanos(now)));
+        isRebuildDue = slowStart.nextNanos() != Long.MAX_VALUE;
         isPostponed = false;
         renewed = timer.nanoTime();
         renewalNanos = renewed - now;
@@ -210,9 +295,7 @@ final class Pool {
     private List<Member> usable(List<Member> weighted) {
         List<Member> in =
                 weighted.stream().filter(member -> !ejections.isOut(member)).toList();
-        List<Member> well = in.stream()
-                .filter(member -> member.instance().status() != ServiceStatus.UNHEALTHY)
-                .toList();
+        List<Member> well = in.stream().filter(Pool::isWell).toList();
         boolean isProtected = 2 * well.size() < weighted.size();
         if (isProtected != isProtecting) {
             isProtecting = isProtected;
@@ -232,7 +315,12 @@ final class Pool {
     private Candidates candidatesOf(List<Member> usable) {
         List<Member> sharing =
                 usable.stream().filter(member -> member.share() > 0).toList();
-        return new Candidates(chooser(sharing), usable.toArray(Member[]::new), random);
+        Chooser chooser = chooser(sharing);
+        if (usable.size() >= MIN_AMENDED_MEMBERS) {
+            double shares = sharing.stream().mapToDouble(Member::share).sum();
+            amendments = new Amendments(chooser, usable.size(), shares, random);
+        }
+        return new Candidates(chooser, usable.toArray(Member[]::new), random);
     }
 
     private Chooser chooser(List<Member> sharing) {
@@ -240,7 +328,10 @@ final class Pool {
             case ROUND_ROBIN -> new RoundRobin(sharing, turn);
             case LEAST_CONNECTION -> new LeastConnection(sharing, random);
             case RANDOM -> new RandomChoice(sharing, random);
-            case CONSISTENT_HASH -> new ConsistentHash(sharing, slots, allOpen);
+            case CONSISTENT_HASH -> {
+                slots.place(sharing);
+                yield new ConsistentHash(slots, allOpen);
+            }
         };
     }
 

@@ -15,6 +15,7 @@ final class SlowStart {
 
     private final long nanos;
     private final Map<Member, Long> begun = new HashMap<>();
+    private boolean isActive;
 
     SlowStart(long nanos) {
         this.nanos = nanos;
@@ -38,10 +39,14 @@ final class SlowStart {
                 .filter(begun::containsKey)
                 .mapToLong(Member::weight)
                 .sum();
-        for (Member member : members) {
-            Long start = 2 * young <= all ? begun.get(member) : null;
-            member.setCapacity(member.weight() * (start == null ? 1 : warmth(now - start)));
-        }
+        isActive = 2 * young <= all;
+        members.forEach(member -> member.setCapacity(capacityOf(member, now)));
+    }
+
+    /** The capacity of a member, by the proportion of new ones at the last call of {@link #apply}. */
+    double capacityOf(Member member, long now) {
+        Long start = isActive ? begun.get(member) : null;
+        return member.weight() * (start == null ? 1 : Math.min(1, warmth(now - start)));
     }
 
     private double warmth(long age) {

@@ -18,6 +18,9 @@ final class ZonePreference {
 
     private final String own;
 
+    /** The share per capacity in each other zone, from the last call of {@link #apply}. */
+    private final Map<String, Double> factors = new HashMap<>();
+
     /** @param own empty for no preference */
     ZonePreference(String own) {
         this.own = own;
@@ -45,17 +48,19 @@ final class ZonePreference {
         double spare = capacities.values().stream()
                 .mapToDouble(capacity -> Math.max(0, capacity - fair))
                 .sum();
-        for (Member member : usable) {
-            Double capacity = capacities.get(zone(member));
-            if (capacity == null) {
-                member.setShare(member.capacity());
-            } else if (isEnough) {
-                member.setShare(0);
-            } else {
-                double overflow = missing * Math.max(0, capacity - fair) / spare;
-                member.setShare(member.capacity() * overflow / capacity);
-            }
+        factors.clear();
+        if (!isEnough) {
+            capacities.forEach(
+                    (zone, capacity) -> factors.put(zone, missing * Math.max(0, capacity - fair) / spare / capacity));
         }
+        usable.forEach(member -> member.setShare(shareOf(member, member.capacity())));
+    }
+
+    /** The share of a member with a capacity, by the last call of {@link #apply}. */
+    double shareOf(Member member, double capacity) {
+        return own.isEmpty() || own.equals(zone(member))
+                ? capacity
+                : capacity * factors.getOrDefault(zone(member), 0.0);
     }
 
     private static String zone(Member member) {

@@ -40,6 +40,8 @@ public final class CoordinationStateMachine implements StateMachine {
 
     private final StateMachineLimits limits;
     private final ParkedReads parkedReads;
+    private final WatchProgress progress;
+    private final long maxStateBytes;
     private CoordinationState state;
     private CommandExecutor commands;
     private QueryExecutor queries;
@@ -62,7 +64,8 @@ public final class CoordinationStateMachine implements StateMachine {
      * @param maxStateBytes the heap that the state may take on this server
      */
     public static CoordinationStateMachine withinHeap(long maxStateBytes) {
-        return new CoordinationStateMachine(withHistory(maxStateBytes / SHARE_OF_HISTORY));
+        return new CoordinationStateMachine(
+                withHistory(maxStateBytes / SHARE_OF_HISTORY), new ParkedReads(), maxStateBytes);
     }
 
     /** Makes an empty state machine that keeps its history and its parked reads within a budget, and shows its size there. */
@@ -70,7 +73,9 @@ public final class CoordinationStateMachine implements StateMachine {
         MemoryShare state = memory.share(MemoryBudget.Use.STATE);
         MemoryShare history = memory.share(MemoryBudget.Use.HISTORY);
         CoordinationStateMachine machine = new CoordinationStateMachine(
-                withHistory(history.limitBytes()), new ParkedReads(memory.share(MemoryBudget.Use.WATCHES)));
+                withHistory(history.limitBytes()),
+                new ParkedReads(memory.share(MemoryBudget.Use.WATCHES)),
+                state.limitBytes());
         state.measure(() -> Math.min(machine.heapUse.all(), state.limitBytes()));
         memory.share(MemoryBudget.Use.RESERVE).measure(() -> Math.max(0, machine.heapUse.all() - state.limitBytes()));
         history.measure(() -> machine.heapUse.history());
@@ -84,11 +89,13 @@ public final class CoordinationStateMachine implements StateMachine {
 
     /** For tests and benchmarks: the servers of a cluster must have the same limits. */
     CoordinationStateMachine(StateMachineLimits limits) {
-        this(limits, new ParkedReads());
+        this(limits, new ParkedReads(), Long.MAX_VALUE / 2);
     }
 
-    private CoordinationStateMachine(StateMachineLimits limits, ParkedReads parkedReads) {
+    private CoordinationStateMachine(StateMachineLimits limits, ParkedReads parkedReads, long maxStateBytes) {
         this.parkedReads = parkedReads;
+        this.progress = new WatchProgress(parkedReads);
+        this.maxStateBytes = maxStateBytes;
         this.limits = Objects.requireNonNull(limits, "limits");
         use(CoordinationState.empty(limits, parkedReads));
     }
@@ -108,11 +115,13 @@ public final class CoordinationStateMachine implements StateMachine {
     @Override
     public byte[] apply(LogEntry entry) {
         state.clock().advanceTo(entry);
+        queries.limitHistories(maxStateBytes - heapUse.all());
         state.expiry().expireDue();
         byte[] result = entry.type() == EntryType.COMMAND ? commands.execute(entry.payload()) : NO_RESULT;
         state.locks().grantFreed();
         // Before any client has an answer of this entry.
         story.ifPresent(listener -> listener.applied(state));
+        progress.applied(state, state.access().rules() != accessRules);
         parkedReads.answerWoken(query -> queries.answer(queries.whenWoken(query)), queries::further);
         HeapUse present = state.heapUse();
         if (!present.equals(heapUse)) {
@@ -159,6 +168,10 @@ public final class CoordinationStateMachine implements StateMachine {
                     throw Refused.limit(rejection.get());
                 }
                 park(parsed, answers, reply);
+                if (parsed.getWithProgress()) {
+                    answers.ifPresent(watch ->
+                            watch.accept(WatchProgress.through(state.clock().index())));
+                }
                 return;
             }
             byte[] bytes = answer.get().toByteArray();
@@ -200,6 +213,7 @@ public final class CoordinationStateMachine implements StateMachine {
      */
     @Override
     public Snapshot cutSnapshot() {
+        progress.snapshotTaken();
         return StateSnapshot.of(state);
     }
 

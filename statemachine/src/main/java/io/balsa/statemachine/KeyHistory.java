@@ -32,11 +32,24 @@ final class KeyHistory {
     private int size;
     private long heapBytes;
     private long droppedThrough;
+    private final long restoredAt;
+    private final ForgottenChanges forgottenDeletions = new ForgottenChanges();
+    private long addedChanges;
+    private long addedBytes;
+
+    /** See {@link #extendBy}. */
+    private long extraBytes;
 
     /** @param droppedThrough the index at which the history begins */
     KeyHistory(StateMachineLimits limits, long droppedThrough) {
         this.limits = limits;
         this.droppedThrough = droppedThrough;
+        this.restoredAt = droppedThrough;
+    }
+
+    /** Raises the limit of bytes until the next call, and that of changes with it; 0 for the usual limits. */
+    void extendBy(long bytes) {
+        extraBytes = bytes;
     }
 
     /**
@@ -54,8 +67,10 @@ final class KeyHistory {
         heapSizes[slot] = heapBytesOf(change);
         heapBytes += heapSizes[slot];
         size++;
-        long maxSize = limits.of(StateLimit.KEY_CHANGES);
-        long maxBytes = limits.of(StateLimit.KEY_CHANGE_BYTES);
+        addedChanges++;
+        addedBytes += heapSizes[slot];
+        long maxSize = limits.of(StateLimit.KEY_CHANGES) + (extraBytes > 0 ? limits.of(StateLimit.KEYS) : 0);
+        long maxBytes = limits.of(StateLimit.KEY_CHANGE_BYTES) + extraBytes;
         if (size > maxSize || heapBytes > maxBytes) {
             drop(
                     maxSize - maxSize / SHARE_DROPPED_TOGETHER,
@@ -72,7 +87,7 @@ final class KeyHistory {
      * @param index of the current entry
      */
     void trim(long index, Map<byte[], KeyDeletion> deletions) {
-        drop(Long.MAX_VALUE, limits.of(StateLimit.KEY_CHANGE_BYTES), index, deletions);
+        drop(Long.MAX_VALUE, limits.of(StateLimit.KEY_CHANGE_BYTES) + extraBytes, index, deletions);
     }
 
     private void grow() {
@@ -101,6 +116,7 @@ final class KeyHistory {
             oldest.forgetPrevious();
             if (oldest instanceof KeyDeletion deletion) {
                 deletions.remove(deletion.key(), deletion);
+                forgottenDeletions.add(deletion.key(), deletion.revision());
             }
         }
     }
@@ -121,6 +137,17 @@ final class KeyHistory {
     /** Whether the state after this entry can be read, and all changes after it are here. */
     boolean reaches(long revision) {
         return revision >= droppedThrough;
+    }
+
+    /** Whether a key with this prefix may have been deleted after a revision, by a change that is not here. */
+    boolean mayLackDeletion(byte[] prefix, long revision) {
+        return revision < restoredAt || forgottenDeletions.mayHave(prefix, revision);
+    }
+
+    /** How many times the changes so far would have filled the history. */
+    double turnover() {
+        return (double) addedChanges / limits.of(StateLimit.KEY_CHANGES)
+                + (double) addedBytes / Math.max(1, limits.of(StateLimit.KEY_CHANGE_BYTES));
     }
 
     /** The earliest revision that can be read. */

@@ -2,6 +2,7 @@ package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
 import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Chunk;
 import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.KeyEvent;
 import io.balsa.statemachine.proto.KeyEvents;
@@ -199,17 +200,51 @@ final class KeyQueries {
 
     Optional<Answer> watch(WatchKeys query) throws Refused {
         checks.nameOrEmpty("the prefix", query.getPrefix());
-        if (query.getAfterRevision() < 0 || query.getMaxEvents() < 0) {
-            throw Refused.invalid("after_revision or max_events is too large");
-        }
-        if (!history.reaches(query.getAfterRevision())) {
-            return Optional.of(compacted());
+        if (query.getAfterRevision() < 0 || query.getMaxEvents() < 0 || query.getSkipEvents() < 0) {
+            throw Refused.invalid("after_revision, max_events or skip_events is too large");
         }
         byte[] prefix = KeyValueStore.bytesOf(query.getPrefix());
+        if (!history.reaches(query.getAfterRevision()) && mayHaveDroppedChange(prefix, query)) {
+            return Optional.of(compacted());
+        }
         int first = history.firstAfter(query.getAfterRevision());
+        if (query.getSkipEvents() > 0
+                && first < history.size()
+                && history.revisionAt(first) == query.getAfterRevision() + 1) {
+            return Optional.of(chunk(first, prefix, query, query.getSkipEvents()));
+        }
         return mayHaveChanged(prefix, query, history.size() - first)
                 ? eventsFrom(first, prefix, query)
                 : Optional.empty();
+    }
+
+    /**
+     * Whether the history may have dropped a change that a watch has not seen. Changes of other keys don't matter. A dropped write is still the
+     * oldest link in the chain of its key, unless a dropped deletion followed it.
+     */
+    private boolean mayHaveDroppedChange(byte[] prefix, WatchKeys query) {
+        if (history.mayLackDeletion(prefix, query.getAfterRevision())) {
+            return true;
+        }
+        long looked = 0;
+        for (KeyChange last : table.changedFrom(prefix, true)) {
+            if (!isWatched(last, prefix, query)) {
+                break;
+            }
+            KeyChange dropped = last;
+            while (dropped != null && dropped.revision() > history.beginning()) {
+                dropped = dropped.previous();
+            }
+            if ((dropped != null && dropped.revision() > query.getAfterRevision())
+                    || ++looked > limits.of(StateLimit.KEYS_COUNTED_AT_ONCE)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isWatched(KeyChange change, byte[] prefix, WatchKeys query) {
+        return query.getOnlyThisKey() ? Arrays.equals(change.key(), prefix) : change.beginsWith(prefix);
     }
 
     /**
@@ -244,10 +279,13 @@ final class KeyQueries {
             // All events of one entry, since a watch resumes between entries.
             long revision = history.revisionAt(position);
             int eventsBefore = answer.getEventsCount();
-            while (position < history.size() && history.revisionAt(position) == revision) {
+            int entryStart = position;
+            while (position < history.size()
+                    && history.revisionAt(position) == revision
+                    && bytes <= limits.of(StateLimit.ANSWER_BYTES)) {
                 KeyChange change = history.get(position);
                 position++;
-                if (query.getOnlyThisKey() ? Arrays.equals(change.key(), prefix) : change.beginsWith(prefix)) {
+                if (isWatched(change, prefix, query)) {
                     KeyEvent event = event(change, query.getWithPrevious());
                     bytes += event.getSerializedSize();
                     answer.addEvents(event);
@@ -255,8 +293,11 @@ final class KeyQueries {
             }
             boolean isTooLarge = bytes > limits.of(StateLimit.ANSWER_BYTES);
             if (eventsBefore == 0 && isTooLarge) {
-                // The events do not fit into one answer: the client must read the list instead.
-                return Optional.of(QueryExecutor.compacted(revision + 1));
+                // An older client must read the list instead.
+                return Optional.of(
+                        query.getInChunks()
+                                ? chunk(entryStart, prefix, query, 0)
+                                : QueryExecutor.compacted(revision + 1));
             }
             if (eventsBefore > 0 && (isTooLarge || answer.getEventsCount() > maxEvents)) {
                 while (answer.getEventsCount() > eventsBefore) {
@@ -269,6 +310,36 @@ final class KeyQueries {
         return answer.getEventsCount() == 0
                 ? Optional.empty()
                 : Optional.of(Answer.newBuilder().setKeyEvents(answer).build());
+    }
+
+    /**
+     * Some events of one entry.
+     *
+     * @param entryStart the position of its first change in the history
+     * @param offset the number of events to skip
+     */
+    private Answer chunk(int entryStart, byte[] prefix, WatchKeys query, int offset) {
+        long revision = history.revisionAt(entryStart);
+        int end = history.firstAfter(revision);
+        KeyEvents.Builder answer = KeyEvents.newBuilder();
+        long bytes = 0;
+        int matches = 0;
+        int position = entryStart;
+        for (; position < end; position++) {
+            KeyChange change = history.get(position);
+            if (isWatched(change, prefix, query) && matches++ >= offset) {
+                KeyEvent event = event(change, query.getWithPrevious());
+                bytes += event.getSerializedSize();
+                if (bytes > QueryExecutor.maxChunkBytes(limits) && answer.getEventsCount() > 0) {
+                    break;
+                }
+                answer.addEvents(event);
+            }
+        }
+        boolean isLast = position == end;
+        answer.setThroughRevision(isLast ? revision : revision - 1)
+                .setChunk(Chunk.newBuilder().setOffset(offset).setIsLast(isLast));
+        return Answer.newBuilder().setKeyEvents(answer).build();
     }
 
     private KeyEvent event(KeyChange change, boolean withPrevious) {

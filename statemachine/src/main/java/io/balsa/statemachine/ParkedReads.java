@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Stores the reads of this server that wait for a change, and answers them after it.
@@ -272,6 +273,22 @@ final class ParkedReads {
         if (further.isPresent() && !group.reads.isEmpty()) {
             goOn(group, further.get());
         }
+    }
+
+    /**
+     * Sends a response to the watches that the current entry has not woken. A watch never gets two for one entry: the node may have to drop the
+     * first, and the second would move its cursor past it.
+     */
+    void notifyQuiet(Predicate<Query> wantsIt, byte[] response) {
+        List<Consumer<byte[]>> watches = new ArrayList<>();
+        byTopic.forEach((topic, groups) -> {
+            for (Group group : groups.values()) {
+                if (wantsIt.test(group.query) && !woken.contains(topic)) {
+                    group.reads.forEach(read -> read.answers.ifPresent(watches::add));
+                }
+            }
+        });
+        watches.forEach(watch -> watch.accept(response));
     }
 
     /** Gives the rest of a group its next query. Another group may have it already. */

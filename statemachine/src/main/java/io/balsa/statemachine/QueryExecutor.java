@@ -7,6 +7,7 @@ import io.balsa.statemachine.proto.AwaitCounter;
 import io.balsa.statemachine.proto.AwaitLock;
 import io.balsa.statemachine.proto.AwaitedBarrier;
 import io.balsa.statemachine.proto.BarrierState;
+import io.balsa.statemachine.proto.Chunk;
 import io.balsa.statemachine.proto.Compacted;
 import io.balsa.statemachine.proto.CounterState;
 import io.balsa.statemachine.proto.GetBarrier;
@@ -26,11 +27,18 @@ import java.util.Optional;
 
 /** Answers queries from the current state. For a query without an answer yet, it tells the change to wait for. */
 final class QueryExecutor {
+    /** How long the histories wait for a watch to ask for its next chunk. */
+    private static final long CHUNK_TIMEOUT_MILLIS = 10_000;
+
+    /** A chunk is smaller than other responses, since it has no reason to hold up the connection. */
+    private static final int CHUNKS_PER_RESPONSE = 3;
+
     private final StateMachineLimits limits;
     private final Checks checks;
     private final CoordinationState state;
     private final LockQueries locks;
     private final KeyQueries keys;
+    private long extendedUntilMillis;
 
     QueryExecutor(StateMachineLimits limits, CoordinationState state) {
         this.limits = limits;
@@ -72,10 +80,10 @@ final class QueryExecutor {
                 case LIST_KEYS -> Optional.of(keys.list(query.getListKeys()));
                 case WATCH_LOCK -> locks.watch(query.getWatchLock());
                 case LIST_SERVICES -> Optional.of(services(query.getListServices()));
-                case WATCH_SERVICES -> watch(query.getWatchServices());
+                case WATCH_SERVICES -> watch(query.getWatchServices()).map(this::noteChunk);
                 case GET_KEY -> Optional.of(withParts(keys.get(query.getGetKey())));
                 case WATCH_KEY -> keys.watch(query.getWatchKey());
-                case WATCH_KEYS -> keys.watch(query.getWatchKeys());
+                case WATCH_KEYS -> keys.watch(query.getWatchKeys()).map(this::noteChunk);
                 case GET_SESSION -> Optional.of(session(query.getGetSession()));
                 case GET_COUNTER -> Optional.of(counter(query.getGetCounter()));
                 case AWAIT_COUNTER -> awaitCounter(query.getAwaitCounter());
@@ -94,6 +102,27 @@ final class QueryExecutor {
         } catch (Refused refused) {
             return Optional.of(refused(refused));
         }
+    }
+
+    static long maxChunkBytes(StateMachineLimits limits) {
+        return limits.of(StateLimit.ANSWER_BYTES) / CHUNKS_PER_RESPONSE;
+    }
+
+    private Answer noteChunk(Answer answer) {
+        if (answer.getKeyEvents().hasChunk() || answer.getServiceEvents().hasChunk()) {
+            extendedUntilMillis = state.clock().presentMillis() + CHUNK_TIMEOUT_MILLIS;
+        }
+        return answer;
+    }
+
+    /**
+     * Called before each entry. An entry that comes in chunks may be larger than its whole history. While a watch reads one, the histories
+     * borrow the memory that the state does not use. That includes all that such an entry has deleted.
+     */
+    void limitHistories(long unusedStateBytes) {
+        long extraBytes = state.clock().millis() < extendedUntilMillis ? Math.max(0, unusedStateBytes) : 0;
+        long ofServices = state.history().forgetDropped(extraBytes);
+        state.keyValues().table().history().extendBy(extraBytes - ofServices);
     }
 
     /** Says in the answer whether parts of transactions over several groups are prepared. */
@@ -152,9 +181,10 @@ final class QueryExecutor {
             next.getWatchKeyBuilder().setSeenRevision(answer.getKeyState().getRevision());
         } else if (query.hasWatchServices() && answer.getServiceEvents().getThroughIndex() >= index) {
             next.getWatchServicesBuilder()
-                    .setAfterIndex(answer.getServiceEvents().getThroughIndex());
+                    .setAfterIndex(answer.getServiceEvents().getThroughIndex())
+                    .clearSkipEvents();
         } else if (query.hasWatchKeys() && answer.getKeyEvents().getThroughRevision() >= index) {
-            next.getWatchKeysBuilder().clearAfterRevision();
+            next.getWatchKeysBuilder().clearAfterRevision().clearSkipEvents();
         } else {
             return Optional.empty();
         }
@@ -170,7 +200,9 @@ final class QueryExecutor {
         if (query.hasWatchKeys()
                 && query.getWatchKeys().getAfterRevision() <= state.clock().index()) {
             return query.toBuilder()
-                    .setWatchKeys(query.getWatchKeys().toBuilder().clearAfterRevision())
+                    .setWatchKeys(query.getWatchKeys().toBuilder()
+                            .clearAfterRevision()
+                            .clearSkipEvents())
                     .build();
         }
         return after(state.clock().index(), query);
@@ -187,14 +219,18 @@ final class QueryExecutor {
     private static Query after(long seenIndex, Query query) {
         if (query.hasWatchKeys() && query.getWatchKeys().getAfterRevision() < seenIndex) {
             return query.toBuilder()
-                    .setWatchKeys(query.getWatchKeys().toBuilder().setAfterRevision(seenIndex))
+                    .setWatchKeys(query.getWatchKeys().toBuilder()
+                            .setAfterRevision(seenIndex)
+                            .clearSkipEvents())
                     .build();
         }
         if (!query.hasWatchServices() || query.getWatchServices().getAfterIndex() >= seenIndex) {
             return query;
         }
         return query.toBuilder()
-                .setWatchServices(query.getWatchServices().toBuilder().setAfterIndex(seenIndex))
+                .setWatchServices(query.getWatchServices().toBuilder()
+                        .setAfterIndex(seenIndex)
+                        .clearSkipEvents())
                 .build();
     }
 
@@ -264,11 +300,11 @@ final class QueryExecutor {
 
     private Optional<Answer> watch(WatchServices query) throws Refused {
         checks.nameOrEmpty("the service's name", query.getName());
-        if (query.getAfterIndex() < 0 || query.getMaxEvents() < 0) {
-            throw Refused.invalid("after_index or max_events is too large");
+        if (query.getAfterIndex() < 0 || query.getMaxEvents() < 0 || query.getSkipEvents() < 0) {
+            throw Refused.invalid("after_index, max_events or skip_events is too large");
         }
         EventHistory history = state.history();
-        if (!history.isComplete(query.getAfterIndex())) {
+        if (!history.canResume(query.getName(), query.getAfterIndex())) {
             return Optional.of(compacted(history.droppedThrough() + 1));
         }
         int maxEvents = query.getMaxEvents() == 0 ? Integer.MAX_VALUE : query.getMaxEvents();
@@ -276,14 +312,20 @@ final class QueryExecutor {
                 ServiceEvents.newBuilder().setThroughIndex(state.clock().index());
         long bytes = 0;
         List<StoredEvent> found = new ArrayList<>();
-        for (List<StoredEvent> group : history.after(query.getAfterIndex())) {
+        for (List<StoredEvent> group : history.forWatchAfter(query.getAfterIndex())) {
             long index = group.get(0).index();
             List<StoredEvent> events = matching(group, query.getName());
             bytes += sizeOf(events);
             boolean first = found.isEmpty();
-            if (first && bytes > limits.of(StateLimit.ANSWER_BYTES)) {
-                // The events do not fit into one answer: the client must read the list instead.
-                return Optional.of(compacted(index + 1));
+            if (!query.getInChunks() && !events.isEmpty() && index <= history.droppedThrough()) {
+                return Optional.of(compacted(history.droppedThrough() + 1));
+            }
+            if (query.getSkipEvents() > 0 && index == query.getAfterIndex() + 1) {
+                return Optional.of(chunk(index, events, query.getSkipEvents()));
+            }
+            if (first && (bytes > limits.of(StateLimit.ANSWER_BYTES) || events.size() > limits.of(StateLimit.EVENTS))) {
+                // An older client must read the list instead.
+                return Optional.of(query.getInChunks() ? chunk(index, events, 0) : compacted(index + 1));
             }
             if (!first && (found.size() + events.size() > maxEvents || bytes > limits.of(StateLimit.ANSWER_BYTES))) {
                 answer.setThroughIndex(index - 1);
@@ -296,6 +338,27 @@ final class QueryExecutor {
         }
         answer.setUnknownFields(StoredEvent.asField(ServiceEvents.EVENTS_FIELD_NUMBER, found));
         return Optional.of(Answer.newBuilder().setServiceEvents(answer).build());
+    }
+
+    /** @param offset the number of events to skip */
+    private Answer chunk(long index, List<StoredEvent> ofEntry, int offset) {
+        int start = Math.min(offset, ofEntry.size());
+        int end = start;
+        long bytes = 0;
+        for (; end < ofEntry.size(); end++) {
+            bytes += ofEntry.get(end).encoded().size();
+            if (bytes > maxChunkBytes(limits) && end > start) {
+                break;
+            }
+        }
+        boolean isLast = end == ofEntry.size();
+        return Answer.newBuilder()
+                .setServiceEvents(ServiceEvents.newBuilder()
+                        .setThroughIndex(isLast ? index : index - 1)
+                        .setChunk(Chunk.newBuilder().setOffset(offset).setIsLast(isLast))
+                        .setUnknownFields(
+                                StoredEvent.asField(ServiceEvents.EVENTS_FIELD_NUMBER, ofEntry.subList(start, end))))
+                .build();
     }
 
     private static List<StoredEvent> matching(List<StoredEvent> events, String name) {

@@ -14,6 +14,7 @@ import io.balsa.statemachine.proto.WatchKey;
 import io.balsa.statemachine.proto.WatchKeys;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Reads, lists, counts and watches keys, also as they were after an earlier entry. */
 final class KeyQueries {
@@ -25,8 +26,11 @@ final class KeyQueries {
     private final KeyValueStore keyValues;
     private final KeyTable table;
     private final KeyHistory history;
+    private final LongSupplier nowMillis;
 
-    KeyQueries(StateMachineLimits limits, ReplicatedClock clock, KeyValueStore keyValues) {
+    /** @param nowMillis the time from which the rest of a TTL is counted. For results of commands it must be the same on all servers */
+    KeyQueries(StateMachineLimits limits, ReplicatedClock clock, KeyValueStore keyValues, LongSupplier nowMillis) {
+        this.nowMillis = nowMillis;
         this.limits = limits;
         this.checks = new Checks(limits);
         this.clock = clock;
@@ -43,9 +47,12 @@ final class KeyQueries {
         }
         KeyChange last = table.last(KeyValueStore.bytesOf(query.getKey()));
         KeyValue value = last == null ? null : last.valueAt(revision);
-        return Answer.newBuilder()
-                .setKeyState(stateOf(value).setShownRevision(revision))
-                .build();
+        KeyState.Builder state = stateOf(value).setShownRevision(revision);
+        if (value == null && query.getWithAbsentSince()) {
+            // The history has the last deletion of a key, unless it was before its beginning.
+            state.setAbsentSince(last == null ? Math.max(1, history.beginning()) : Math.min(revision, last.revision()));
+        }
+        return Answer.newBuilder().setKeyState(state).build();
     }
 
     /** The entry whose state a query wants to see: the last one if the query names none. */
@@ -70,21 +77,13 @@ final class KeyQueries {
             return compacted();
         }
         KeyList.Builder answer = KeyList.newBuilder().setShownRevision(revision);
-        byte[] prefix = KeyValueStore.bytesOf(query.getPrefix());
-        byte[] after = KeyValueStore.bytesOf(query.getAfterKey());
-        byte[] before = KeyValueStore.bytesOf(query.getBeforeKey());
-        byte[] from = KeyValueStore.bytesOf(query.getFromKey());
-        byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
-        // The list begins at the latest of the three. A key that is the prefix itself belongs to it.
-        boolean goesOn = after.length > 0 && Arrays.compareUnsigned(after, first) >= 0;
+        KeySpan span = KeySpan.of(query);
         Page page = query.getOnlyCount() ? new Count(answer) : new Listing(answer, query);
-        byte[] start = goesOn ? after : first;
-        Iterable<? extends KeyChange> changes =
-                revision == clock.index() ? table.from(start, !goesOn) : table.changedFrom(start, !goesOn);
+        Iterable<? extends KeyChange> changes = revision == clock.index()
+                ? table.from(span.start(), span.includesStart())
+                : table.changedFrom(span.start(), span.includesStart());
         for (KeyChange change : changes) {
-            if (!change.beginsWith(prefix)
-                    || (before.length > 0 && Arrays.compareUnsigned(change.key(), before) >= 0)
-                    || !page.takes(change, change.valueAt(revision))) {
+            if (span.endsBefore(change.key()) || !page.takes(change, change.valueAt(revision))) {
                 break;
             }
         }
@@ -189,7 +188,7 @@ final class KeyQueries {
 
     private long remainingMillis(KeyValue value) {
         return value instanceof EndingValue ending && ending.session() == null
-                ? Math.max(1, ending.deadlineMillis() - clock.millis())
+                ? Math.max(1, ending.deadlineMillis() - nowMillis.getAsLong())
                 : 0;
     }
 

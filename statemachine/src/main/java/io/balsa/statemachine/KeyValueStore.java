@@ -292,6 +292,17 @@ final class KeyValueStore {
         }
     }
 
+    /** Suspends the expiry of a value while a prepared part names its key, or resumes it. */
+    void pin(String key, boolean isPinned) {
+        if (find(key) instanceof EndingValue ending && ending.session() == null) {
+            if (isPinned) {
+                byDeadline.remove(ending);
+            } else {
+                byDeadline.add(ending);
+            }
+        }
+    }
+
     /** The earliest end of a value, or {@link StateMachine#NO_DEADLINE}. */
     long nextDeadlineMillis() {
         return byDeadline.isEmpty()

@@ -71,14 +71,24 @@ final class PartEffects {
                 .toList();
     }
 
-    /** Refuses values that may end by themselves while the part is prepared. */
+    /**
+     * Rejects values that may be deleted while the part is prepared. From format 8 on, {@link PreparedParts} suspends a TTL instead. It can't keep a
+     * session open.
+     */
     private final class Lasting implements TouchedNames {
         @Override
         public void key(String key, boolean isWritten) throws Refused {
-            if (state.keyValues().find(key) instanceof EndingValue) {
+            if (!(state.keyValues().find(key) instanceof EndingValue value)) {
+                return;
+            }
+            if (value.session() != null || state.usedFormat() < FormatVersions.EIGHTH) {
                 throw Refused.invalid(
                         "'" + key
                                 + "' ends by itself; only one of the groups can name such keys in a transaction over several groups");
+            }
+            if (value.deadlineMillis() <= state.clock().millis()) {
+                // Otherwise parts that overlap could keep the value forever.
+                throw Refused.locked(key);
             }
         }
 

@@ -61,7 +61,7 @@ final class PartExecutor {
     PartExecutor(StateMachineLimits limits, CoordinationState state, ParkedReads parkedReads) {
         this.limits = limits;
         this.state = state;
-        parts = new PreparedParts(parkedReads);
+        parts = new PreparedParts(state.keyValues(), parkedReads);
         effects = new PartEffects(state);
     }
 
@@ -167,6 +167,7 @@ final class PartExecutor {
         effects.free(part.command().getPart());
         if (isCommitted) {
             effects.execute(part.command().getPart());
+            parts.committed().add(part.index(), state.clock().index());
         }
         return true;
     }
@@ -304,7 +305,8 @@ final class PartExecutor {
     // ---- lists and snapshots ---------------------------------------------------------------------------------------
 
     PartList list() {
-        PartList.Builder list = PartList.newBuilder().setGroup(group);
+        PartList.Builder list =
+                PartList.newBuilder().setGroup(group).setNowMillis(state.clock().presentMillis());
         long bytes = 0;
         for (PreparedParts.Part part : parts.all()) {
             ListedTransaction listed = ListedTransaction.newBuilder()

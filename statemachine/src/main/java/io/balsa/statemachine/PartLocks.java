@@ -1,36 +1,35 @@
 package io.balsa.statemachine;
 
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Locks names for parts of transactions: each name for one writer, or for any number of readers. */
 final class PartLocks<N extends Comparable<N>> {
-    private static final int WRITER = -1;
-
-    /** The number of readers, or {@link #WRITER}. */
-    private final NavigableMap<N, Integer> holders = new TreeMap<>();
+    /** The number of readers, or the negated log index of the part that writes. */
+    private final NavigableMap<N, Long> holders = new TreeMap<>();
 
     boolean isFree(N name, boolean forWriting) {
-        Integer held = holders.get(name);
-        return held == null || (!forWriting && held != WRITER);
+        Long held = holders.get(name);
+        return held == null || (!forWriting && held > 0);
     }
 
-    void lock(N name, boolean forWriting) {
-        holders.merge(name, forWriting ? WRITER : 1, Integer::sum);
+    /** @param index of the entry that prepared the part */
+    void lock(N name, boolean forWriting, long index) {
+        holders.merge(name, forWriting ? -index : 1, Long::sum);
     }
 
     void unlock(N name, boolean forWriting) {
-        holders.computeIfPresent(name, (same, held) -> forWriting || held == 1 ? null : Integer.valueOf(held - 1));
+        holders.computeIfPresent(name, (same, held) -> forWriting || held == 1 ? null : Long.valueOf(held - 1));
     }
 
-    /** The locked names in order, beginning with the given one or the next; a view. The value is false for readers. */
-    Iterable<Map.Entry<N, Integer>> from(N first) {
-        return holders.tailMap(first, true).entrySet();
+    /** The log index of the part that writes a name; 0 if none does. */
+    long writerOf(N name) {
+        return Math.max(0, -holders.getOrDefault(name, 0L));
     }
 
-    static boolean isWriter(Map.Entry<?, Integer> entry) {
-        return entry.getValue() == WRITER;
+    /** The locked names in order, beginning with the given one or the next; a view. */
+    Iterable<N> from(N first) {
+        return holders.tailMap(first, true).keySet();
     }
 
     boolean isEmpty() {

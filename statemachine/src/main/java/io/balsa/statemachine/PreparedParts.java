@@ -2,15 +2,14 @@ package io.balsa.statemachine;
 
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.InvariantViolation;
-import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.PreparePart;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.TransactionId;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -45,11 +44,16 @@ final class PreparedParts {
         }
     }
 
+    /** A key or counter that a part is about to change. */
+    record Lock(String name, Part part) {}
+
     static int stepsOf(PreparePart command) {
         return command.getPart().getConditionsCount() + command.getPart().getThenCount();
     }
 
+    private final KeyValueStore keyValues;
     private final ParkedReads parkedReads;
+    private final CommittedParts committed = new CommittedParts();
     private final Map<TransactionId, Part> parts = new HashMap<>();
     private final StateTable<Long, Part> byIndex = StateTable.sorted();
 
@@ -58,7 +62,8 @@ final class PreparedParts {
     private long bytes;
     private long steps;
 
-    PreparedParts(ParkedReads parkedReads) {
+    PreparedParts(KeyValueStore keyValues, ParkedReads parkedReads) {
+        this.keyValues = keyValues;
         this.parkedReads = parkedReads;
     }
 
@@ -68,8 +73,11 @@ final class PreparedParts {
         bytes += part.command().getSerializedSize();
         steps += part.steps();
         Names names = Names.of(part);
-        names.keys.forEach(keys::lock);
-        names.counters.forEach(counters::lock);
+        names.keys.forEach((key, isWritten) -> {
+            keys.lock(key, isWritten, part.index());
+            keyValues.pin(key, true);
+        });
+        names.counters.forEach((counter, isWritten) -> counters.lock(counter, isWritten, part.index()));
     }
 
     /** Removes a part with its locks, and answers the reads that have waited for it at the end of the entry. */
@@ -81,6 +89,7 @@ final class PreparedParts {
         Names names = Names.of(part);
         names.keys.forEach((key, isWritten) -> {
             keys.unlock(key, isWritten);
+            keyValues.pin(key, !keys.isFree(key, true));
             parkedReads.wake(new ParkedReads.UnlockedKeyTopic(key));
         });
         names.counters.forEach((counter, isWritten) -> {
@@ -103,6 +112,10 @@ final class PreparedParts {
     /** Fixes the current parts for a snapshot. */
     SnapshotSection cut() {
         return byIndex.cut((index, part) -> List.of(SnapshotRecords.of(part)));
+    }
+
+    CommittedParts committed() {
+        return committed;
     }
 
     int size() {
@@ -140,13 +153,11 @@ final class PreparedParts {
 
         @Override
         public void keys(String prefix, boolean areWritten) throws Refused {
-            for (Map.Entry<String, Integer> locked : keys.from(prefix)) {
-                if (!locked.getKey().startsWith(prefix)) {
+            for (String locked : keys.from(prefix)) {
+                if (!locked.startsWith(prefix)) {
                     return;
                 }
-                if (areWritten || PartLocks.isWriter(locked)) {
-                    throw Refused.locked(locked.getKey());
-                }
+                key(locked, areWritten);
             }
         }
 
@@ -158,47 +169,43 @@ final class PreparedParts {
         }
     }
 
-    /**
-     * Whether a query must wait because a part is about to change what it shows. The change may be visible in another group already. A query at an
-     * earlier revision does not wait, and neither does one that accepts an old state.
-     */
-    boolean delay(Query query) {
+    /** False if no lock can be in the way of a query. */
+    boolean mayDelay(Query query) {
         if (parts.isEmpty() || query.getMayBeOld()) {
             return false;
         }
-        return switch (query.getQueryCase()) {
-            case GET_KEY ->
-                query.getGetKey().getAtRevision() == 0
-                        && !keys.isFree(query.getGetKey().getKey(), false);
-            case LIST_KEYS -> query.getListKeys().getAtRevision() == 0 && isAnyWritten(query.getListKeys());
-            case GET_COUNTER ->
-                !counters.isFree(
-                        new CounterKey(
-                                query.getGetCounter().getKind(),
-                                query.getGetCounter().getName()),
-                        false);
-            default -> false;
-        };
+        return query.hasGetKey() || query.hasListKeys() || query.hasGetCounter();
     }
 
-    /** Also for the first page of a list: the later ones show the same revision. */
-    private boolean isAnyWritten(ListKeys list) {
-        for (Map.Entry<String, Integer> locked : keys.from(list.getPrefix())) {
-            if (!locked.getKey().startsWith(list.getPrefix())) {
-                return false;
+    Optional<Lock> writerOf(String key) {
+        return lock(key, keys.writerOf(key));
+    }
+
+    Optional<Lock> writerOf(CounterKey counter) {
+        return lock(counter.name(), counters.writerOf(counter));
+    }
+
+    /**
+     * A key of a span that is about to change.
+     *
+     * @param prefix that of the span
+     * @param preparedBy later parts than this log index do not count
+     */
+    Optional<Lock> writerIn(String prefix, KeySpan span, long preparedBy) {
+        for (String locked : keys.from(prefix)) {
+            if (!locked.startsWith(prefix)) {
+                break;
             }
-            if (PartLocks.isWriter(locked) && isBetween(list.getAfterKey(), locked.getKey(), list.getBeforeKey())) {
-                return true;
+            long writer = keys.writerOf(locked);
+            if (writer != 0 && writer <= preparedBy && span.contains(KeyValueStore.bytesOf(locked))) {
+                return lock(locked, writer);
             }
         }
-        return false;
+        return Optional.empty();
     }
 
-    /** Keys sort by their bytes. */
-    private static boolean isBetween(String after, String key, String before) {
-        byte[] bytes = KeyValueStore.bytesOf(key);
-        return Arrays.compareUnsigned(KeyValueStore.bytesOf(after), bytes) < 0
-                && (before.isEmpty() || Arrays.compareUnsigned(bytes, KeyValueStore.bytesOf(before)) < 0);
+    private Optional<Lock> lock(String name, long writer) {
+        return writer == 0 ? Optional.empty() : Optional.of(new Lock(name, byIndex.get(writer)));
     }
 
     /** The names of a part, and whether it writes them. */

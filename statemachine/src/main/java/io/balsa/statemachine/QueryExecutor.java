@@ -39,13 +39,15 @@ final class QueryExecutor {
     private final LockQueries locks;
     private final KeyQueries keys;
     private long extendedUntilMillis;
+    private final LockedReads lockedReads;
 
     QueryExecutor(StateMachineLimits limits, CoordinationState state) {
         this.limits = limits;
         this.checks = new Checks(limits);
         this.state = state;
         this.locks = new LockQueries(limits, state);
-        this.keys = new KeyQueries(limits, state.clock(), state.keyValues());
+        this.keys = new KeyQueries(limits, state.clock(), state.keyValues(), state.clock()::presentMillis);
+        this.lockedReads = new LockedReads(limits, state);
     }
 
     static Answer refused(Refused refused) {
@@ -70,18 +72,18 @@ final class QueryExecutor {
     /** The answer, or empty if the query must wait. The answer to an invalid query is an error. */
     Optional<Answer> answer(Query query) {
         try {
-            if (state.parts().delay(query)) {
+            if (lockedReads.mustWait(query)) {
                 return Optional.empty();
             }
             return switch (query.getQueryCase()) {
                 case GET_LOCK -> Optional.of(locks.get(query.getGetLock()));
                 case AWAIT_LOCK -> locks.await(query.getAwaitLock());
                 case LIST_LOCKS -> Optional.of(locks.list(query.getListLocks()));
-                case LIST_KEYS -> Optional.of(keys.list(query.getListKeys()));
+                case LIST_KEYS -> Optional.of(lockedReads.checked(query, keys.list(query.getListKeys())));
                 case WATCH_LOCK -> locks.watch(query.getWatchLock());
                 case LIST_SERVICES -> Optional.of(services(query.getListServices()));
                 case WATCH_SERVICES -> watch(query.getWatchServices()).map(this::noteChunk);
-                case GET_KEY -> Optional.of(withParts(keys.get(query.getGetKey())));
+                case GET_KEY -> Optional.of(withParts(lockedReads.checked(query, keys.get(query.getGetKey()))));
                 case WATCH_KEY -> keys.watch(query.getWatchKey());
                 case WATCH_KEYS -> keys.watch(query.getWatchKeys()).map(this::noteChunk);
                 case GET_SESSION -> Optional.of(session(query.getGetSession()));

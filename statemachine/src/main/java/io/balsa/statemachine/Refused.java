@@ -54,6 +54,12 @@ final class Refused extends Exception {
                 "a transaction over several groups is about to change or needs '" + name + "'; try again");
     }
 
+    /** Only for queries, whose refusals are not part of the state. */
+    static Refused lockedFor(String name, String transaction) {
+        return new Refused(
+                Error.Code.LOCKED, "'" + name + "' is locked by transaction " + transaction + " over several groups");
+    }
+
     static Refused otherGroup() {
         return new Refused(Error.Code.OTHER_GROUP, "this group has another id");
     }

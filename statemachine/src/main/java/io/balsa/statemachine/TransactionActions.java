@@ -42,7 +42,7 @@ final class TransactionActions {
         this.limits = limits;
         this.checks = new Checks(limits);
         this.state = state;
-        keyQueries = new KeyQueries(limits, state.clock(), state.keyValues());
+        keyQueries = new KeyQueries(limits, state.clock(), state.keyValues(), state.clock()::millis);
     }
 
     // ---- checks without an effect ----------------------------------------------------------------------------------

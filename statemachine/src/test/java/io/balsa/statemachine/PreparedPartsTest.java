@@ -240,6 +240,44 @@ class PreparedPartsTest {
                 .isTrue();
     }
 
+    private void putsWithTtl(String key) {
+        other.send(other.command()
+                .setVersion(FormatVersions.EIGHTH)
+                .setPut(put(key, "1").toBuilder()
+                        .setLifetime(Lifetime.newBuilder().setTtlMillis(1000))));
+    }
+
+    @Test
+    void fromFormat8OnAValueDoesNotExpireWhileAPartNamesIt() {
+        putsWithTtl("done");
+        Transact reads = part(List.of("done"), Map.of());
+        isPrepared(other.prepares(first, reads));
+        isPrepared(other.prepares(primary.transaction(2), reads));
+        other.replica().passes(2_000);
+        other.restore();
+        other.finishes(first, true);
+        other.replica().passes(200);
+
+        assertThat(value(other, "done")).isEqualTo("1");
+        assertThat(error(other.prepares(primary.transaction(3), reads)))
+                .as("no further part prolongs it")
+                .isEqualTo(Error.Code.LOCKED);
+        other.finishes(primary.transaction(2), false);
+        other.replica().passes(200);
+        assertThat(other.replica().key("done").getKeyState().getExists()).isFalse();
+    }
+
+    @Test
+    void aPartReplacesAValueWhoseTtlHasPassedMeanwhile() {
+        putsWithTtl("done");
+        isPrepared(other.prepares(first, puts("done", "2")));
+        other.replica().passes(2_000);
+        other.finishes(first, true);
+        other.replica().passes(200);
+
+        assertThat(other.replica().key("done").getKeyState().getVersion()).isEqualTo(2);
+    }
+
     @Test
     void aPartChangesCounters() {
         other.session().adds("sold", 5);

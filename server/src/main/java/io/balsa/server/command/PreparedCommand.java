@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.port.SystemClock;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
@@ -46,12 +47,15 @@ public final class PreparedCommand {
     }
 
     private static void print(Output output, String state, Unfinished transaction) {
-        Instant since = Instant.ofEpochMilli(transaction.sinceMillis());
-        Map<String, Object> json = new JsonObject()
-                .with("id", transaction.id().toString())
-                .with("state", state)
-                .with("since", since.toString());
-        List<String> line = new ArrayList<>(List.of(transaction.id().toString(), state, "since " + since));
+        Map<String, Object> json =
+                new JsonObject().with("id", transaction.id().toString()).with("state", state);
+        List<String> line = new ArrayList<>(List.of(transaction.id().toString(), state));
+        // The clock of the cluster measures only durations.
+        transaction.age().ifPresent(age -> {
+            Instant since = SystemClock.INSTANCE.timeOfDay().minus(age);
+            json.put("since", since.toString());
+            line.add("since " + since);
+        });
         if (!transaction.user().isEmpty()) {
             json.put("user", transaction.user());
             line.add("by " + transaction.user());

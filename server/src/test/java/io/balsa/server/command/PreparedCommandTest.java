@@ -2,12 +2,15 @@ package io.balsa.server.command;
 
 import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,10 @@ class PreparedCommandTest {
                             line -> assertThat(line)
                                     .startsWith(decided + "  committed  since ")
                                     .endsWith("  with " + LOST));
+            String since = Cli.runAt(cluster.clientAddresses(), "prepared", "list")
+                    .out()
+                    .split("\\s+", -1)[3];
+            assertThat(Instant.parse(since)).isCloseTo(Instant.now(), within(1, ChronoUnit.HOURS));
             Cli.runAt(cluster.clientAddresses(), "prepared", "commit", first.toString())
                     .succeeded();
             Cli.runAt(cluster.clientAddresses(), "prepared", "undo", second.toString())

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.transaction;
 
+import io.balsa.statemachine.session.KeyValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,19 @@ import java.util.concurrent.CompletableFuture;
  * OtherGroupException}. Thread-safe.
  */
 public interface Participant {
+    /**
+     * A linearizable read of a key, which was like this from one revision through another.
+     *
+     * @param sinceRevision that of the value. For an absent key a revision at or after its deletion, or 0 if the server has an older version
+     * @param revision the state that the read shows
+     */
+    record Observation(Optional<KeyValue> value, long sinceRevision, long revision) {}
+
+    /** Reads a key. */
+    default CompletableFuture<Observation> observe(String key) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this participant can't read keys"));
+    }
+
     /** The id of the group, which another client also gets. A group that begins with the state of another one has its own. */
     CompletableFuture<String> identify();
 

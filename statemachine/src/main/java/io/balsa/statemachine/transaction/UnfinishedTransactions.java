@@ -1,6 +1,8 @@
 package io.balsa.statemachine.transaction;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a group has of transactions over several groups that are not finished, the oldest first.
@@ -18,13 +20,20 @@ public record UnfinishedTransactions(String group, List<Unfinished> prepared, Li
     /**
      * A transaction that is not finished.
      *
-     * @param sinceMillis the time at which this group got it, by the clock of its leaders
+     * @param sinceMillis the time at which this group got it, by the replicated clock, which is no time of day
      * @param user that has begun it; empty for a server or its application, and while the cluster has no users
      * @param participants for a committed one: the ids of the groups that have a part
+     * @param age for how long this group has had it; empty if the server has an older version
      */
-    public record Unfinished(TransactionId id, long sinceMillis, String user, List<String> participants) {
+    public record Unfinished(
+            TransactionId id, long sinceMillis, String user, List<String> participants, Optional<Duration> age) {
         public Unfinished {
             participants = List.copyOf(participants);
+        }
+
+        /** A transaction of unknown age. */
+        public Unfinished(TransactionId id, long sinceMillis, String user, List<String> participants) {
+            this(id, sinceMillis, user, participants, Optional.empty());
         }
     }
 }

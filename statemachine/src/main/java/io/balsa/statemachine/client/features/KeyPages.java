@@ -2,21 +2,26 @@ package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Compacted;
 import io.balsa.statemachine.proto.KeyList;
 import io.balsa.statemachine.proto.ListKeys;
+import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.session.CompactedException;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyPage;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.UnicodeText;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /**
  * Lists or counts keys page by page, at one revision. An answer of a server has room for one page.
@@ -37,6 +42,8 @@ public final class KeyPages {
     private KeyRange rest;
     private int beginnings = 1;
     private boolean isAtOneRevision = true;
+    private boolean isSnapshotRead;
+    private boolean isConfirmed = true;
 
     public KeyPages(Engine engine, KeyRange range, ReadConsistency consistency) {
         this.engine = engine;
@@ -51,6 +58,17 @@ public final class KeyPages {
         // A server counts all keys with the prefix.
         pages.onlyCounts = !range.isOnlyOneKey();
         return pages;
+    }
+
+    /** For a later read of a function in {@code transact}; see {@code Query.is_snapshot_read}. */
+    KeyPages asSnapshotRead() {
+        isSnapshotRead = true;
+        return this;
+    }
+
+    /** Whether the servers have served all pages as snapshot reads. */
+    boolean isConfirmed() {
+        return isConfirmed;
     }
 
     /** Reads all pages. Each has the request timeout for itself, so the caller waits as long as there is progress. */
@@ -90,20 +108,25 @@ public final class KeyPages {
         // Only the first page says how old the list may be. The others need a server that has its revision.
         ReadConsistency needed =
                 consistency == ReadConsistency.LOCAL && rest.revision() != 0 ? ReadConsistency.SESSION : consistency;
-        ListKeys query = query(rest).setOnlyCount(onlyCounts).build();
-        return ask(engine, query, needed, what()).handle((list, failure) -> {
-            if (failure == null) {
-                return take(list);
-            }
-            if (Failures.unwrap(failure) instanceof CompactedException
-                    && range.revision() == 0
-                    && beginnings < MAX_BEGINNINGS) {
-                beginnings++;
-                beginAgain();
-                return false;
-            }
-            throw new CompletionException(Failures.unwrap(failure));
-        });
+        ListKeys query = query(rest)
+                .setOnlyCount(onlyCounts)
+                .setTotalLimit(rest.limit() == Integer.MAX_VALUE ? 0 : rest.limit())
+                .build();
+        return ask(engine, builder -> builder.setListKeys(query).setIsSnapshotRead(isSnapshotRead), needed, what())
+                .handle((answer, failure) -> {
+                    if (failure == null) {
+                        isConfirmed &= answer.getIsSnapshotRead();
+                        return take(answer.getKeyList());
+                    }
+                    if (Failures.unwrap(failure) instanceof CompactedException
+                            && range.revision() == 0
+                            && beginnings < MAX_BEGINNINGS) {
+                        beginnings++;
+                        beginAgain();
+                        return false;
+                    }
+                    throw new CompletionException(Failures.unwrap(failure));
+                });
     }
 
     private void beginAgain() {
@@ -142,38 +165,44 @@ public final class KeyPages {
 
     /** Reads one page. It has at least one key, unless there is none left. */
     static CompletableFuture<KeyPage> page(Engine engine, KeyRange range, ReadConsistency consistency) {
-        return ask(engine, query(range).build(), consistency, "list " + range).thenCompose(list -> {
-            List<KeyInfo> keys = keysOf(list, range);
-            boolean more = hasMore(list, range);
-            return keys.isEmpty() && more
-                    ? page(engine, range.after(lastKey(list)), consistency)
-                    : CompletableFuture.completedFuture(new KeyPage(keys, list.getShownRevision(), more));
-        });
+        return ask(engine, builder -> builder.setListKeys(query(range)), consistency, "list " + range)
+                .thenCompose(answer -> {
+                    KeyList list = answer.getKeyList();
+                    List<KeyInfo> keys = keysOf(list, range);
+                    boolean more = hasMore(list, range);
+                    return keys.isEmpty() && more
+                            ? page(engine, range.after(lastKey(list)), consistency)
+                            : CompletableFuture.completedFuture(new KeyPage(keys, list.getShownRevision(), more));
+                });
     }
 
     private static ListKeys.Builder query(KeyRange range) {
         return ListKeys.newBuilder()
                 .setPrefix(range.prefix())
                 .setFromKey(range.fromKey())
-                .setBeforeKey(range.beforeKey())
+                .setBeforeKey(range.isOnlyOneKey() ? successorOf(range.prefix()) : range.beforeKey())
                 .setAfterKey(range.afterKey())
                 .setLimit(range.isOnlyOneKey() ? 1 : range.limit())
                 .setValueBytes(range.valueBytes())
                 .setAtRevision(range.revision());
     }
 
-    private static CompletableFuture<KeyList> ask(
-            Engine engine, ListKeys query, ReadConsistency consistency, String what) {
-        return engine.read(consistency, builder -> builder.setListKeys(query), what)
-                .thenApply(answer -> {
-                    if (answer.hasCompacted()) {
-                        throw compacted(what, answer.getCompacted());
-                    }
-                    if (!answer.hasKeyList()) {
-                        throw Wire.unexpected(what, answer.getAnswerCase());
-                    }
-                    return answer.getKeyList();
-                });
+    /** Ends a range after this key, so that locks of longer keys do not delay it. Empty if there can be no longer ones. */
+    private static String successorOf(String key) {
+        return key.getBytes(StandardCharsets.UTF_8).length < StateLimit.NAME_BYTES.value() ? key + '\0' : "";
+    }
+
+    private static CompletableFuture<Answer> ask(
+            Engine engine, Consumer<Query.Builder> query, ReadConsistency consistency, String what) {
+        return LockableReads.read(engine, consistency, query, what).thenApply(answer -> {
+            if (answer.hasCompacted()) {
+                throw compacted(what, answer.getCompacted());
+            }
+            if (!answer.hasKeyList()) {
+                throw Wire.unexpected(what, answer.getAnswerCase());
+            }
+            return answer;
+        });
     }
 
     /** A server of an older version looks only at what the keys begin with, and at the key to go on after. */

@@ -1,7 +1,9 @@
 package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.wire.Failures;
@@ -13,8 +15,8 @@ import io.balsa.statemachine.transaction.TransactionConflictException;
 import io.balsa.statemachine.transaction.TransactionResult;
 import io.balsa.statemachine.transaction.TransactionView;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,9 +26,8 @@ import java.util.function.Function;
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class OptimisticTransactions {
-    private static final int MOST_TRIES = 50;
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MAX_ATTEMPTS = 50;
+    private static final Backoff BACKOFF = Backoff.ofMillis(2, 500);
 
     /** Set while this thread runs a function. */
     private static final ThreadLocal<Boolean> RUNNING = new ThreadLocal<>();
@@ -37,103 +38,34 @@ public final class OptimisticTransactions {
         this.engine = engine;
     }
 
+    /** Runs everything on the calling thread, so each future of the retry loop is complete when the loop gets it. */
     public <T> T transact(Function<TransactionView, T> function) {
         requireOutermost();
-        Tries tries = new Tries();
-        while (true) {
-            TransactionBuffer buffer = new TransactionBuffer(engine, true);
-            Optional<Transaction> changes = Optional.empty();
-            T result = null;
-            try {
-                result = run(function, buffer);
-                changes = buffer.changes();
-            } catch (RuntimeException e) {
-                if (!buffer.isOutdated()) {
-                    throw e;
-                }
-            } finally {
-                buffer.end();
-            }
-            if (!buffer.isOutdated()
-                    && (changes.isEmpty() || isCommitted(buffer, changes.get().commit()))) {
-                return result;
-            }
-            sleep(tries.nextPauseNanos());
+        Run<T> run = new Run<>(view -> CompletableFuture.completedFuture(function.apply(view)), true);
+        run.attempt();
+        Throwable failure = run.result.handle((value, thrown) -> thrown).join();
+        if (failure != null) {
+            OptimisticTransactions.<RuntimeException>rethrow(failure);
         }
+        return run.result.join();
+    }
+
+    /** The caller gets exactly what its function has thrown, which in other JVM languages may be a checked exception. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> void rethrow(Throwable failure) throws E {
+        throw (E) failure;
     }
 
     public <T> CompletableFuture<T> transactAsync(Function<TransactionView, CompletableFuture<T>> function) {
         requireOutermost();
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Tries tries = new Tries();
-        engine.runtime().callbacks().execute(() -> attempt(function, tries, result));
-        return result;
-    }
-
-    private <T> void attempt(
-            Function<TransactionView, CompletableFuture<T>> function, Tries tries, CompletableFuture<T> result) {
-        TransactionBuffer buffer = new TransactionBuffer(engine, false);
-        CompletableFuture<T> answer;
-        try {
-            answer = Objects.requireNonNull(run(function, buffer), "the function must return a future");
-        } catch (RuntimeException | Error e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
-        answer.thenCompose(value -> {
-                    Optional<Transaction> changes = buffer.changes();
-                    buffer.end();
-                    CompletableFuture<Boolean> committed = buffer.isOutdated() || changes.isEmpty()
-                            ? CompletableFuture.completedFuture(!buffer.isOutdated())
-                            : changes.get().commitAsync().thenApply(done -> isCommitted(buffer, done));
-                    return committed.thenAccept(isDone -> {
-                        if (isDone) {
-                            result.complete(value);
-                        } else {
-                            later(function, tries, result);
-                        }
-                    });
-                })
-                .exceptionally(failure -> {
-                    buffer.end();
-                    if (buffer.isOutdated()) {
-                        later(function, tries, result);
-                    } else {
-                        result.completeExceptionally(Failures.unwrap(failure));
-                    }
-                    return null;
-                });
-    }
-
-    private <T> void later(
-            Function<TransactionView, CompletableFuture<T>> function, Tries tries, CompletableFuture<T> result) {
-        long pauseNanos;
-        try {
-            pauseNanos = tries.nextPauseNanos();
-        } catch (TransactionConflictException e) {
-            result.completeExceptionally(e);
-            return;
-        }
-        // A closed session runs no more tasks.
-        Dependents.Dependent untilClosed = () -> result.completeExceptionally(engine.closed("the transaction"));
-        engine.dependents().add(untilClosed);
-        engine.runtime().schedule(pauseNanos, () -> {
-            engine.dependents().remove(untilClosed);
-            engine.runtime().callbacks().execute(() -> attempt(function, tries, result));
-        });
+        Run<T> run = new Run<>(function, false);
+        engine.runtime().callbacks().execute(run::attempt);
+        return run.result;
     }
 
     private static void requireOutermost() {
         if (RUNNING.get() != null) {
             throw new IllegalStateException("the function of a transaction can't begin another one");
-        }
-    }
-
-    private static <A> A run(Function<TransactionView, A> function, TransactionBuffer buffer) {
-        RUNNING.set(true);
-        try {
-            return function.apply(buffer);
-        } finally {
-            RUNNING.remove();
         }
     }
 
@@ -164,28 +96,108 @@ public final class OptimisticTransactions {
         }
     }
 
-    /** The tries of one call, with growing pauses between them. */
-    private final class Tries {
-        private final long beganNanos = engine.runtime().nanoTime();
+    /** The attempts of one call. */
+    private final class Run<T> {
+        private final Function<TransactionView, CompletableFuture<T>> function;
+        private final boolean blocks;
+        private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final long startNanos = engine.runtime().nanoTime();
         private SplittableRandom random;
-        private int count;
+        private int attempts;
 
-        /** @throws TransactionConflictException if there were enough tries */
-        long nextPauseNanos() {
-            count++;
-            boolean isLate = engine.runtime().nanoTime() - beganNanos
-                    > Durations.toNanos(engine.options().requestTimeout());
-            if (count == MOST_TRIES || isLate) {
-                throw new TransactionConflictException(
-                        "the transaction has changed nothing: others have changed what it" + " had read, at each of "
-                                + count + " tries; try again when there is less to do, or read less");
+        Run(Function<TransactionView, CompletableFuture<T>> function, boolean blocks) {
+            this.function = function;
+            this.blocks = blocks;
+        }
+
+        void attempt() {
+            if (result.isDone()) {
+                return;
+            }
+            attempts++;
+            TransactionBuffer buffer = new TransactionBuffer(engine, blocks);
+            call(buffer).whenComplete((value, failure) -> {
+                buffer.end();
+                if (buffer.isOutdated()) {
+                    retry("the cluster could no longer serve the revision of its first read");
+                } else if (failure != null) {
+                    result.completeExceptionally(blocks ? failure : Failures.unwrap(failure));
+                } else if (!result.isDone()) {
+                    // Otherwise the caller has cancelled the future, or has let it time out.
+                    commit(buffer, value);
+                }
+            });
+        }
+
+        private CompletableFuture<T> call(TransactionBuffer buffer) {
+            RUNNING.set(true);
+            try {
+                return Objects.requireNonNull(function.apply(buffer), "the function must return a future");
+            } catch (Throwable failure) {
+                return CompletableFuture.failedFuture(failure);
+            } finally {
+                RUNNING.remove();
+            }
+        }
+
+        private void commit(TransactionBuffer buffer, T value) {
+            CompletableFuture.completedFuture(buffer)
+                    .thenCompose(ended -> ended.changes()
+                            .map(changes -> send(changes).thenApply(done -> isCommitted(buffer, done)))
+                            .orElse(CompletableFuture.completedFuture(true)))
+                    .whenComplete((isCommitted, failure) -> {
+                        if (failure != null || isCommitted) {
+                            Futures.complete(result, value, failure);
+                        } else {
+                            retry("others have changed what it had read");
+                        }
+                    });
+        }
+
+        private CompletableFuture<TransactionResult> send(Transaction changes) {
+            return blocks ? CompletableFuture.completedFuture(changes.commit()) : changes.commitAsync();
+        }
+
+        private void retry(String reason) {
+            try {
+                long delayNanos = nextDelayNanos(reason);
+                if (blocks) {
+                    sleep(delayNanos);
+                    attempt();
+                } else {
+                    attemptAfter(delayNanos);
+                }
+            } catch (RuntimeException | Error failure) {
+                result.completeExceptionally(failure);
+            }
+        }
+
+        private void attemptAfter(long delayNanos) {
+            // A closed session runs no more tasks.
+            Dependents.Dependent untilClosed = () -> result.completeExceptionally(engine.closed("the transaction"));
+            engine.dependents().add(untilClosed);
+            engine.runtime().schedule(delayNanos, () -> {
+                engine.dependents().remove(untilClosed);
+                engine.runtime().callbacks().execute(this::attempt);
+            });
+        }
+
+        /** @throws TransactionConflictException if there were enough attempts */
+        private long nextDelayNanos(String reason) {
+            Duration timeout = engine.options().requestTimeout();
+            boolean isLate = engine.runtime().nanoTime() - startNanos > Durations.toNanos(timeout);
+            if (attempts == MAX_ATTEMPTS || isLate) {
+                throw new TransactionConflictException("the transaction has changed nothing: " + reason + " (attempt "
+                        + attempts
+                        + (isLate ? ", past the request timeout of " + Durations.text(timeout) : ", the last one")
+                        + "); retry under less contention, or make the function read less and finish sooner");
             }
             if (random == null) {
                 random = new SplittableRandom(
                         ByteBuffer.wrap(engine.runtime().nonce(Long.BYTES)).getLong());
             }
-            long longest = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(count, 20));
-            return random.nextLong(longest);
+            // From zero on: clients that contend for one key must spread out.
+            return random.nextLong(BACKOFF.delayNanos(attempts));
         }
     }
 }

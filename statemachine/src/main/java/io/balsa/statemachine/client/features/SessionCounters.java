@@ -53,7 +53,7 @@ public final class SessionCounters implements Counters {
 
     private CompletableFuture<CounterValue> read(String name, ReadConsistency consistency) {
         GetCounter query = GetCounter.newBuilder().setKind(kind).setName(name).build();
-        return engine.read(consistency, builder -> builder.setGetCounter(query), reading(name))
+        return LockableReads.read(engine, consistency, builder -> builder.setGetCounter(query), reading(name))
                 .thenApply(answer -> {
                     if (!answer.hasCounterState()) {
                         throw Wire.unexpected(reading(name), answer.getAnswerCase());

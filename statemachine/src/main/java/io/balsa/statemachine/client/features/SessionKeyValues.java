@@ -77,18 +77,19 @@ public final class SessionKeyValues implements KeyValues {
     private CompletableFuture<Optional<KeyValue>> read(String key, long revision, ReadConsistency consistency) {
         String what = "get '" + key + "'" + (revision == 0 ? "" : " at revision " + revision);
         GetKey get = GetKey.newBuilder().setKey(key).setAtRevision(revision).build();
-        return engine.read(consistency, query -> query.setGetKey(get), what).thenApply(answer -> {
-            if (answer.hasCompacted()) {
-                throw KeyPages.compacted(what, answer.getCompacted());
-            }
-            if (!answer.hasKeyState()) {
-                throw Wire.unexpected(what, answer.getAnswerCase());
-            }
-            if (revision != 0) {
-                KeyPages.requireRevision(what, answer.getKeyState().getShownRevision());
-            }
-            return Wire.keyValue(key, answer.getKeyState());
-        });
+        return LockableReads.read(engine, consistency, query -> query.setGetKey(get), what)
+                .thenApply(answer -> {
+                    if (answer.hasCompacted()) {
+                        throw KeyPages.compacted(what, answer.getCompacted());
+                    }
+                    if (!answer.hasKeyState()) {
+                        throw Wire.unexpected(what, answer.getAnswerCase());
+                    }
+                    if (revision != 0) {
+                        KeyPages.requireRevision(what, answer.getKeyState().getShownRevision());
+                    }
+                    return Wire.keyValue(key, answer.getKeyState());
+                });
     }
 
     @Override

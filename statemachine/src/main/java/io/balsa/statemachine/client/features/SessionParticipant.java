@@ -8,7 +8,9 @@ import io.balsa.statemachine.client.engine.SessionOpener;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.CommitParts;
 import io.balsa.statemachine.proto.ForgetTransactions;
+import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.IdentifyGroup;
+import io.balsa.statemachine.proto.KeyState;
 import io.balsa.statemachine.proto.ListParts;
 import io.balsa.statemachine.proto.ListedTransaction;
 import io.balsa.statemachine.proto.PartList;
@@ -22,6 +24,7 @@ import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.TransactionResult;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +48,23 @@ public final class SessionParticipant implements Participant {
         this.engine = engine;
         this.runtime = runtime;
         this.ends = new PartEnds(engine);
+    }
+
+    @Override
+    public CompletableFuture<Observation> observe(String key) {
+        String what = "get '" + key + "'";
+        GetKey get = GetKey.newBuilder().setKey(key).setWithAbsentSince(true).build();
+        return engine.deliver(
+                LockableReads.read(engine, ReadConsistency.LINEARIZABLE, query -> query.setGetKey(get), what)
+                        .thenApply(answer -> {
+                            if (!answer.hasKeyState()) {
+                                throw Wire.unexpected(what, answer.getAnswerCase());
+                            }
+                            KeyState state = answer.getKeyState();
+                            KeyPages.requireRevision(what, state.getShownRevision());
+                            long since = state.getExists() ? state.getRevision() : state.getAbsentSince();
+                            return new Observation(Wire.keyValue(key, state), since, state.getShownRevision());
+                        }));
     }
 
     @Override
@@ -147,15 +167,15 @@ public final class SessionParticipant implements Participant {
                             return new UnfinishedTransactions(
                                     list.getGroup(),
                                     list.getPreparedList().stream()
-                                            .map(SessionParticipant::unfinished)
+                                            .map(listed -> unfinished(listed, list.getNowMillis()))
                                             .toList(),
                                     list.getCommittedList().stream()
-                                            .map(SessionParticipant::unfinished)
+                                            .map(listed -> unfinished(listed, list.getNowMillis()))
                                             .toList());
                         }));
     }
 
-    private static UnfinishedTransactions.Unfinished unfinished(ListedTransaction listed) {
+    private static UnfinishedTransactions.Unfinished unfinished(ListedTransaction listed, long nowMillis) {
         return new UnfinishedTransactions.Unfinished(
                 new TransactionId(
                         listed.getId().getGroup(),
@@ -163,7 +183,10 @@ public final class SessionParticipant implements Participant {
                         listed.getId().getNumber()),
                 listed.getSinceMillis(),
                 listed.getUser(),
-                listed.getParticipantsList());
+                listed.getParticipantsList(),
+                nowMillis == 0
+                        ? Optional.empty()
+                        : Optional.of(Duration.ofMillis(nowMillis - listed.getSinceMillis())));
     }
 
     private <T> CompletableFuture<T> submit(Operation operation, Function<Outcome, T> result) {

@@ -16,19 +16,25 @@ import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Transaction;
 import io.balsa.statemachine.transaction.TransactionView;
 import io.balsa.statemachine.transaction.Transactions;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongFunction;
 
 /**
  * What one call of a function in {@link Session#transact} reads and changes.
  *
- * <p>The first read decides the revision of all. They are linearizable, so the function sees each change that was acknowledged before it began.
+ * <p>The first read decides the revision of all. They are linearizable, so the function sees each change that was acknowledged before it began. That
+ * includes transactions over several groups that this group had only prepared at that revision: a later read of their keys makes the function outdated.
  */
 final class TransactionBuffer implements TransactionView {
     private final Engine engine;
@@ -36,13 +42,16 @@ final class TransactionBuffer implements TransactionView {
     private final Map<String, CompletableFuture<Optional<KeyValue>>> reads = new HashMap<>();
     private final Map<String, CompletableFuture<List<KeyValue>>> lists = new HashMap<>();
     private final Map<String, Action> writes = new TreeMap<>(UnicodeText::compare);
-    private final List<Condition> seen = new ArrayList<>();
+    // Responses add to it on other threads.
+    private final Queue<Condition> seen = new ConcurrentLinkedQueue<>();
     private final List<Condition> required = new ArrayList<>();
     private final List<Action> others = new ArrayList<>();
     private CompletableFuture<Long> revision;
     private volatile boolean isOutdated;
     /** Whether other keys may be older at the revision of the first read than a linearizable read of them would be. */
     private volatile boolean mayBeBehind;
+    /** Whether a server could not rule that out for a later read. Older servers never can. */
+    private volatile boolean isUnconfirmed;
 
     private volatile boolean isOver;
 
@@ -79,7 +88,8 @@ final class TransactionBuffer implements TransactionView {
         if (!mayBlock) {
             throw new IllegalStateException(what + " would block a thread of the client; use the method named …Async");
         }
-        return Failures.await(read, engine.options().requestTimeout(), what);
+        // A list has the request timeout for each page, and each page fails by itself.
+        return Failures.await(read, ChronoUnit.FOREVER.getDuration(), what);
     }
 
     @Override
@@ -135,15 +145,34 @@ final class TransactionBuffer implements TransactionView {
     private CompletableFuture<Optional<KeyValue>> read(String key) {
         requireOpen();
         Action written = writes.get(key);
-        return written == null
-                ? reads.computeIfAbsent(key, missing -> atOneRevision(index -> ask(missing, index)))
-                : CompletableFuture.completedFuture(valueOf(written));
+        if (written != null) {
+            return CompletableFuture.completedFuture(valueOf(written));
+        }
+        for (Map.Entry<String, CompletableFuture<List<KeyValue>>> list : lists.entrySet()) {
+            if (key.startsWith(list.getKey())) {
+                // The condition of the list covers the key.
+                return list.getValue().thenApply(sorted -> find(key, sorted));
+            }
+        }
+        return reads.computeIfAbsent(key, missing -> atOneRevision(index -> ask(missing, index)));
+    }
+
+    private static Optional<KeyValue> find(String key, List<KeyValue> sorted) {
+        int position = Collections.binarySearch(
+                sorted,
+                new KeyValue(key, new byte[0], 0, 0),
+                Comparator.comparing(KeyValue::key, UnicodeText::compare));
+        return position < 0 ? Optional.empty() : Optional.of(sorted.get(position));
     }
 
     private CompletableFuture<Read<Optional<KeyValue>>> ask(String key, long index) {
         String what = "get '" + key + "'";
         GetKey query = GetKey.newBuilder().setKey(key).setAtRevision(index).build();
-        return engine.read(ReadConsistency.LINEARIZABLE, builder -> builder.setGetKey(query), what)
+        return LockableReads.read(
+                        engine,
+                        ReadConsistency.LINEARIZABLE,
+                        builder -> builder.setGetKey(query).setIsSnapshotRead(index != 0),
+                        what)
                 .thenApply(answer -> {
                     if (answer.hasCompacted()) {
                         throw KeyPages.compacted(what, answer.getCompacted());
@@ -152,10 +181,11 @@ final class TransactionBuffer implements TransactionView {
                         throw Wire.unexpected(what, answer.getAnswerCase());
                     }
                     mayBeBehind |= index == 0 && answer.getKeyState().getHasPreparedParts();
+                    markUnconfirmedIf(index != 0 && !answer.getIsSnapshotRead());
                     long shown = answer.getKeyState().getShownRevision();
                     KeyPages.requireRevision(what, shown);
                     Optional<KeyValue> value = Wire.keyValue(key, answer.getKeyState());
-                    remember(value.<Condition>map(found -> new Condition.KeyHasRevision(key, found.revision()))
+                    seen.add(value.<Condition>map(found -> new Condition.KeyHasRevision(key, found.revision()))
                             .orElseGet(() -> new Condition.KeyExists(key, false)));
                     return new Read<>(value, shown);
                 });
@@ -170,17 +200,20 @@ final class TransactionBuffer implements TransactionView {
     private CompletableFuture<Read<List<KeyValue>>> askAll(String prefix, long index) {
         KeyRange range = KeyRange.of(prefix).withValues().atRevision(index);
         KeyPages pages = new KeyPages(engine, range, ReadConsistency.LINEARIZABLE);
-        return pages.all().thenApply(found -> {
+        return (index == 0 ? pages : pages.asSnapshotRead()).all().thenApply(found -> {
             KeyPages.requireRevision("list '" + prefix + "…'", pages.revision());
             // A list does not say whether there were such keys beyond it.
             mayBeBehind |= index == 0;
-            remember(new Condition.KeysUnchanged(prefix, pages.revision(), found.size()));
+            markUnconfirmedIf(index != 0 && !pages.isConfirmed());
+            seen.add(new Condition.KeysUnchanged(prefix, pages.revision(), found.size()));
             return new Read<>(found.stream().map(KeyInfo::shown).toList(), pages.revision());
         });
     }
 
-    private synchronized void remember(Condition condition) {
-        seen.add(condition);
+    private void markUnconfirmedIf(boolean condition) {
+        if (condition) {
+            isUnconfirmed = true;
+        }
     }
 
     /** @param read gets 0 for the first read, which may choose the revision */
@@ -225,15 +258,14 @@ final class TransactionBuffer implements TransactionView {
         isOver = true;
     }
 
-    /** Whether the cluster no longer had the revision, so that the function must be called again. */
+    /** Whether the cluster could no longer serve the revision, so that the function must be called again. */
     boolean isOutdated() {
         return isOutdated;
     }
 
     /** The transaction that makes all changes if nothing that was read has changed; empty if there is nothing to change and to check. */
-    synchronized Optional<Transaction> changes() {
-        // What one read shows is linearizable by itself.
-        boolean isExact = !mayBeBehind || seen.size() == 1;
+    Optional<Transaction> changes() {
+        boolean isExact = !mayBeBehind || !isUnconfirmed;
         if (writes.isEmpty() && others.isEmpty() && required.isEmpty() && isExact) {
             return Optional.empty();
         }
@@ -245,7 +277,7 @@ final class TransactionBuffer implements TransactionView {
     }
 
     /** Whether a condition that did not hold is about something that the function has read. */
-    synchronized boolean hasRead(Condition failed) {
+    boolean hasRead(Condition failed) {
         return seen.contains(failed);
     }
 }

@@ -122,9 +122,7 @@ public final class Failures {
                 error.getMessage().equals(UNKNOWN_QUERY)
                         ? olderServer(what)
                         : new InvalidRequestException(what + " was refused: " + error.getMessage());
-            case LIMIT ->
-                new NotAppliedException(
-                        what + " was refused: the cluster is at a limit: " + error.getMessage() + "; try again later");
+            case LIMIT -> ofLimit(what, error.getMessage());
             case LOCKED -> new LockedException(what + " was not applied: " + error.getMessage());
             case OTHER_GROUP -> new OtherGroupException(what + " was refused: " + error.getMessage());
             case DENIED -> new AccessDeniedException(what + " was refused: " + error.getMessage());
@@ -138,6 +136,18 @@ public final class Failures {
                 new OutcomeUnknownException(what + ": the cluster no longer has its outcome (" + error.getMessage()
                         + "); read the state to find out");
         };
+    }
+
+    /** The code does not say whether a retry can help. The text does, and never changes, since it is part of the replicated state. */
+    private static RequestException ofLimit(String what, String limit) {
+        if (limit.startsWith("the values that the transaction reads")) {
+            return new InvalidRequestException(what + " was refused: " + limit
+                    + "; a retry can't help: get fewer values in it, or read them in a function of transact");
+        }
+        boolean needsDeletion =
+                limit.endsWith(" keys") || limit.endsWith(" counters") || limit.startsWith("keys and values");
+        return new NotAppliedException(what + " was refused: the cluster is at a limit: " + limit
+                + (needsDeletion ? "; a retry helps only after some were deleted" : "; try again later"));
     }
 
     /** The first cause of a failure, without the texts that callers added to it. */

@@ -1,0 +1,101 @@
+package io.balsa.statemachine;
+
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.ListKeys;
+import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.TransactionId;
+import java.util.Optional;
+
+/**
+ * Keeps reads from showing what a prepared part is about to change: another group may show the transaction already.
+ *
+ * <p>A read of the current state waits for the part. A snapshot read, which belongs to a function of {@code transact}, waits for the parts that were
+ * prepared at its revision, and fails if one of them was committed. Other reads of earlier revisions, and those that accept an old state, never wait.
+ */
+final class LockedReads {
+    private final StateMachineLimits limits;
+    private final CoordinationState state;
+
+    LockedReads(StateMachineLimits limits, CoordinationState state) {
+        this.limits = limits;
+        this.state = state;
+    }
+
+    /**
+     * Whether a query must wait.
+     *
+     * @throws Refused if it must, and its client wants to know why
+     */
+    boolean mustWait(Query query) throws Refused {
+        if (!state.parts().mayDelay(query)) {
+            return false;
+        }
+        Optional<PreparedParts.Lock> lock = lockInTheWayOf(query);
+        if (lock.isPresent() && query.getFailIfLocked()) {
+            TransactionId id = lock.get().part().id();
+            throw Refused.lockedFor(lock.get().name(), id.getGroup() + "/" + id.getSession() + "/" + id.getNumber());
+        }
+        return lock.isPresent();
+    }
+
+    private Optional<PreparedParts.Lock> lockInTheWayOf(Query query) {
+        PreparedParts parts = state.parts();
+        if (query.hasGetCounter()) {
+            return parts.writerOf(new CounterKey(
+                    query.getGetCounter().getKind(), query.getGetCounter().getName()));
+        }
+        long revision = revisionOf(query);
+        if (revision != 0 && !query.getIsSnapshotRead()) {
+            return Optional.empty();
+        }
+        long preparedBy = revision == 0 ? state.clock().index() : revision;
+        if (query.hasGetKey()) {
+            return parts.writerOf(query.getGetKey().getKey())
+                    .filter(lock -> lock.part().index() <= preparedBy);
+        }
+        // The first page waits for the whole range, since the later ones show the same revision.
+        ListKeys list = query.getListKeys();
+        KeySpan span = KeySpan.of(list);
+        Optional<PreparedParts.Lock> lock = parts.writerIn(list.getPrefix(), span, preparedBy);
+        return lock.isPresent() && revision == 0 && list.getTotalLimit() > 0
+                ? parts.writerIn(list.getPrefix(), firstKeysOf(span, list.getTotalLimit()), preparedBy)
+                : lock;
+    }
+
+    /** The span up to its last key within a limit. All of it if that takes too long to find. */
+    private KeySpan firstKeysOf(KeySpan span, int limit) {
+        if (limit > limits.of(StateLimit.KEYS_COUNTED_AT_ONCE)) {
+            return span;
+        }
+        int count = 0;
+        for (KeyValue value : state.keyValues().table().from(span.start(), span.includesStart())) {
+            if (span.endsBefore(value.key())) {
+                break;
+            }
+            count++;
+            if (count == limit) {
+                return span.through(value.key());
+            }
+        }
+        return span;
+    }
+
+    private static long revisionOf(Query query) {
+        return query.hasGetKey()
+                ? query.getGetKey().getAtRevision()
+                : query.getListKeys().getAtRevision();
+    }
+
+    /** Confirms the answer to a snapshot read, or withdraws it. If this server no longer knows, the client checks its reads by a command. */
+    Answer checked(Query query, Answer answer) {
+        long revision = revisionOf(query);
+        CommittedParts committed = state.parts().committed();
+        if (!query.getIsSnapshotRead() || revision == 0 || answer.hasCompacted() || !committed.reaches(revision)) {
+            return answer;
+        }
+        KeySpan span = query.hasGetKey() ? KeySpan.ofKey(query.getGetKey().getKey()) : KeySpan.of(query.getListKeys());
+        return committed.haveChanged(span, revision, state.keyValues().table().history())
+                ? QueryExecutor.compacted(state.clock().index())
+                : answer.toBuilder().setIsSnapshotRead(true).build();
+    }
+}

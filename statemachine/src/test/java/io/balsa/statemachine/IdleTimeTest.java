@@ -1,0 +1,48 @@
+package io.balsa.statemachine;
+
+import static io.balsa.statemachine.TestGroup.part;
+import static io.balsa.statemachine.TestGroup.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.statemachine.proto.Lifetime;
+import io.balsa.statemachine.proto.ListKeys;
+import io.balsa.statemachine.proto.PartList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Answers count the time since the last entry. Results of commands do not, since they are the same on all servers. */
+class IdleTimeTest {
+    private final TestGroup group = new TestGroup('a');
+
+    @Test
+    void theRestOfATtlShrinksWithoutEntries() {
+        group.send(group.command()
+                .setPut(put("k", "").toBuilder()
+                        .setLifetime(Lifetime.newBuilder().setTtlMillis(9_000))));
+        group.replica().machine().measureIdle(() -> 4_000);
+
+        assertThat(group.replica().key("k").getKeyState().getRemainingMillis()).isEqualTo(5_000);
+        assertThat(group.replica()
+                        .keys(ListKeys.newBuilder())
+                        .getKeyList()
+                        .getKeys(0)
+                        .getRemainingMillis())
+                .isEqualTo(5_000);
+        assertThat(group.send(group.command().setTransact(part(List.of("k"), Map.of())))
+                        .getTransacted()
+                        .getResults(0)
+                        .getKeyState()
+                        .getRemainingMillis())
+                .isEqualTo(9_000);
+    }
+
+    @Test
+    void aPreparedPartAgesWithoutEntries() {
+        group.prepares(new TestGroup('b').transaction(1), TestGroup.puts("k", ""));
+        group.replica().machine().measureIdle(() -> 4_000);
+
+        PartList list = group.unfinished();
+        assertThat(list.getNowMillis() - list.getPrepared(0).getSinceMillis()).isEqualTo(4_000);
+    }
+}

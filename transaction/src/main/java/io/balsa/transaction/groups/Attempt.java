@@ -3,6 +3,7 @@ package io.balsa.transaction.groups;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.transaction.LockedException;
 import io.balsa.statemachine.transaction.OtherGroupException;
 import io.balsa.statemachine.transaction.TransactionId;
@@ -26,27 +27,51 @@ final class Attempt {
     /** What the transaction does in one group. */
     record Part(Member member, GroupTransaction.Content content) {}
 
+    /**
+     * What all attempts of a transaction share.
+     *
+     * @param decider the group that must be the primary; empty if any may be
+     * @param reportsAllGroups whether a transaction that is not committed must name each group that objects, and not just one
+     */
+    record Plan(List<Part> parts, Optional<String> decider, boolean reportsAllGroups) {}
+
+    /** How an attempt has ended. */
+    sealed interface Outcome {}
+
+    record Decided(GroupTransactionResult result) implements Outcome {}
+
+    /** The transaction was undone, and the next attempt may succeed. */
+    record Undone(String reason) implements Outcome {}
+
+    /** The transaction was undone because this group can't prepare its part. As the primary it need not. */
+    record MustDecide(String group) implements Outcome {}
+
+    /** How all versions reject a part with a value that may be deleted while it is prepared. The text is part of the replicated state. */
+    private static final String UNSTABLE_VALUE = "' ends by itself; only one of the groups";
+
+    private static final Undone OVERDUE = new Undone("it took so long that another client has undone it");
+
     private final TransactionId id;
     private final Part primary;
     private final List<Part> others;
+    private final Plan plan;
 
     /** The ids of the other groups, as they are now. */
     private final Map<Part, String> groupIds = new LinkedHashMap<>();
 
-    /** @param others must have told their ids */
-    Attempt(TransactionId id, Part primary, List<Part> others) {
+    /** @param plan whose groups have reported their ids */
+    Attempt(TransactionId id, Member decider, Plan plan) {
         this.id = id;
-        this.primary = primary;
-        this.others = others;
+        this.plan = plan;
+        primary = plan.parts().stream()
+                .filter(part -> part.member().equals(decider))
+                .findFirst()
+                .orElseThrow();
+        others = plan.parts().stream().filter(part -> !part.equals(primary)).toList();
         others.forEach(part -> groupIds.put(part, part.member().id()));
     }
 
-    /**
-     * Makes the try.
-     *
-     * @return empty if the transaction was undone, and may succeed at the next try
-     */
-    CompletableFuture<Optional<GroupTransactionResult>> run() {
+    CompletableFuture<Outcome> run() {
         Map<Part, CompletableFuture<TransactionResult>> prepared = new LinkedHashMap<>();
         for (Part part : others) {
             prepared.put(
@@ -62,16 +87,15 @@ final class Attempt {
         return whenAllAreDone(prepared.values()).thenCompose(done -> prepared(prepared));
     }
 
-    private CompletableFuture<Optional<GroupTransactionResult>> prepared(
-            Map<Part, CompletableFuture<TransactionResult>> prepared) {
+    private CompletableFuture<Outcome> prepared(Map<Part, CompletableFuture<TransactionResult>> prepared) {
         Map<Part, TransactionResult> results = new HashMap<>();
         Map<String, TransactionResult> unsuccessful = new HashMap<>();
-        List<Throwable> failures = new ArrayList<>();
+        Map<Part, Throwable> failures = new LinkedHashMap<>();
         List<Part> mayBeHeld = new ArrayList<>();
         prepared.forEach((part, future) -> {
             Throwable failure = failureOf(future);
             if (failure != null) {
-                failures.add(failure);
+                failures.put(part, failure);
                 noteGroup(part, failure);
                 if (!(failure instanceof NotAppliedException)) {
                     mayBeHeld.add(part);
@@ -86,20 +110,49 @@ final class Attempt {
         if (results.size() == others.size()) {
             return decide(results);
         }
-        return undo(mayBeHeld).thenApply(undone -> {
-            if (!unsuccessful.isEmpty()) {
-                return Optional.of(new GroupTransactionResult(false, unsuccessful));
+        return undo(mayBeHeld).thenCompose(undone -> notPrepared(unsuccessful, failures));
+    }
+
+    /** The outcome must not depend on which group is the primary. So the groups that have not checked their conditions do it now. */
+    private CompletableFuture<Outcome> notPrepared(
+            Map<String, TransactionResult> unsuccessful, Map<Part, Throwable> failures) {
+        List<Part> unchecked = new ArrayList<>(
+                others.stream().filter(part -> isUnstable(failures.get(part))).toList());
+        Optional<Throwable> permanent = failures.values().stream()
+                .filter(failure -> !isPassing(failure))
+                .findFirst();
+        if (unsuccessful.isEmpty() && permanent.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    undone(failures.values().iterator().next()));
+        }
+        if (!unsuccessful.isEmpty() && !plan.reportsAllGroups()) {
+            return CompletableFuture.completedFuture(rejectedBy(unsuccessful));
+        }
+        if (unsuccessful.isEmpty() && !unchecked.isEmpty() && plan.decider().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new MustDecide(unchecked.get(0).member().name()));
+        }
+        unchecked.add(primary);
+        Map<String, CompletableFuture<Optional<TransactionResult>>> checks = new LinkedHashMap<>();
+        unchecked.forEach(part -> checks.put(part.member().name(), DryRun.objectionOf(part)));
+        return whenAllAreDone(checks.values()).thenApply(done -> {
+            checks.forEach((group, check) -> check.join().ifPresent(result -> unsuccessful.put(group, result)));
+            if (unsuccessful.isEmpty()) {
+                throw notCommitted(permanent.orElseThrow());
             }
-            for (Throwable failure : failures) {
-                if (!isPassing(failure)) {
-                    throw notCommitted(failure);
-                }
-            }
-            return Optional.empty();
+            return rejectedBy(unsuccessful);
         });
     }
 
-    private CompletableFuture<Optional<GroupTransactionResult>> decide(Map<Part, TransactionResult> results) {
+    private static Outcome rejectedBy(Map<String, TransactionResult> groups) {
+        return new Decided(new GroupTransactionResult(false, groups));
+    }
+
+    private static Outcome undone(Throwable failure) {
+        return new Undone(failure.getMessage());
+    }
+
+    private CompletableFuture<Outcome> decide(Map<Part, TransactionResult> results) {
         return andThen(
                 primary.member()
                         .participant()
@@ -114,9 +167,9 @@ final class Attempt {
                         return finish(results, result);
                     }
                     if (failure == null) {
-                        return undo(others)
-                                .thenApply(undone -> result.map(unsuccessful -> new GroupTransactionResult(
-                                        false, Map.of(primary.member().name(), unsuccessful))));
+                        return undo(others).thenApply(undone -> result.map(unsuccessful ->
+                                        rejectedBy(Map.of(primary.member().name(), unsuccessful)))
+                                .orElse(OVERDUE));
                     }
                     noteGroup(primary, failure);
                     if (!(failure instanceof NotAppliedException)) {
@@ -124,7 +177,7 @@ final class Attempt {
                     }
                     return undo(others).thenApply(undone -> {
                         if (isPassing(failure)) {
-                            return Optional.empty();
+                            return undone(failure);
                         }
                         throw notCommitted(failure);
                     });
@@ -132,8 +185,7 @@ final class Attempt {
     }
 
     /** Asks the primary whether it has committed the transaction, after its answer was lost. If it has not, it never will. */
-    private CompletableFuture<Optional<GroupTransactionResult>> ask(
-            Map<Part, TransactionResult> results, Throwable doubt) {
+    private CompletableFuture<Outcome> ask(Map<Part, TransactionResult> results, Throwable doubt) {
         return andThen(primary.member().participant().settle(id), (isCommitted, failure) -> {
             if (failure != null) {
                 throw unknown(doubt);
@@ -147,7 +199,7 @@ final class Attempt {
                 if (!anyWasHeld) {
                     throw unknown(doubt);
                 }
-                return Optional.empty();
+                return undone(doubt);
             });
         });
     }
@@ -156,7 +208,7 @@ final class Attempt {
      * Executes the prepared parts of the committed transaction. If a group does not answer, {@link Finisher} does it later; until then, the part keeps
      * its locks.
      */
-    private CompletableFuture<Optional<GroupTransactionResult>> finish(
+    private CompletableFuture<Outcome> finish(
             Map<Part, TransactionResult> prepared, Optional<TransactionResult> decided) {
         Map<Part, CompletableFuture<Long>> finishing = finishing(others, true);
         return whenAllAreDone(finishing.values()).thenApply(done -> {
@@ -180,7 +232,7 @@ final class Attempt {
             if (areAllFinished && !others.isEmpty()) {
                 primary.member().finished(id);
             }
-            return Optional.of(new GroupTransactionResult(true, results));
+            return new Decided(new GroupTransactionResult(true, results));
         });
     }
 
@@ -212,8 +264,13 @@ final class Attempt {
         return failure instanceof LockedException || failure instanceof OtherGroupException;
     }
 
+    private static boolean isUnstable(Throwable failure) {
+        return failure instanceof InvalidRequestException
+                && failure.getMessage().contains(UNSTABLE_VALUE);
+    }
+
     /** The failure of a transaction that is certainly undone, also if the outcome of one of its steps is not known. */
-    private static RuntimeException notCommitted(Throwable failure) {
+    static RuntimeException notCommitted(Throwable failure) {
         if (failure instanceof NotAppliedException notApplied) {
             return notApplied;
         }

@@ -1,5 +1,7 @@
 package io.balsa.transaction.groups;
 
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
 import io.balsa.statemachine.transaction.TransactionClient;
@@ -40,7 +42,9 @@ public final class Finisher implements AutoCloseable {
     private final BooleanSupplier isWanted;
 
     // Used by one look at a time.
-    private Map<Left, Long> firstSeen = new HashMap<>();
+    private final Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> listsInFlight =
+            new LinkedHashMap<>();
+    private final Map<Left, Long> firstSeen = new HashMap<>();
     private volatile boolean isClosed;
 
     /** Something that a group had at a look. */
@@ -72,8 +76,7 @@ public final class Finisher implements AutoCloseable {
                 return;
             }
             // Also a look that can't begin is followed by another one.
-            CompletableFuture.completedFuture(OVERDUE_NANOS)
-                    .thenCompose(age -> isWanted.getAsBoolean() ? look(age) : CompletableFuture.completedFuture(0))
+            Futures.begin(() -> isWanted.getAsBoolean() ? look() : CompletableFuture.completedFuture(0))
                     .whenComplete((finished, failure) -> start());
         });
     }
@@ -84,45 +87,63 @@ public final class Finisher implements AutoCloseable {
      * @return how many parts it has finished
      */
     public CompletableFuture<Integer> finishNow() {
-        return look(0);
+        Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> lists = new LinkedHashMap<>();
+        members.forEach(member -> lists.put(member, listOf(member)));
+        return allOf(lists).thenCompose(answered -> finish(takeAnswered(lists), 0));
     }
 
-    /** @param age only what this object has seen for so long */
-    private CompletableFuture<Integer> look(long age) {
-        Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> asked = new LinkedHashMap<>();
-        for (Member member : members) {
-            asked.put(member, member.participant().unfinished().handle((list, failure) -> {
-                // A group that can't be reached is asked again at the next look.
-                return Optional.ofNullable(list);
-            }));
-        }
-        CompletableFuture<?> all = CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new));
-        return all.thenCompose(answered -> {
-            Map<Member, UnfinishedTransactions> lists = new LinkedHashMap<>();
-            asked.forEach((member, list) -> list.join().ifPresent(there -> lists.put(member, there)));
-            return finish(lists, age);
+    /** Finishes what is overdue. A group that is slow or down does not hold up the others: its list counts at the look at which it is there. */
+    private CompletableFuture<Integer> look() {
+        members.forEach(member -> listsInFlight.computeIfAbsent(member, Finisher::listOf));
+        CompletableFuture<Void> answered = allOf(listsInFlight);
+        Runnable cancel = timer.schedule(LOOK_NANOS, () -> answered.complete(null));
+        return answered.thenCompose(some -> {
+            cancel.run();
+            return finish(takeAnswered(listsInFlight), OVERDUE_NANOS);
         });
     }
 
+    /** Empty if the group can't be reached. */
+    private static CompletableFuture<Optional<UnfinishedTransactions>> listOf(Member member) {
+        return member.participant().unfinished().handle((list, failure) -> Optional.ofNullable(list));
+    }
+
+    private static CompletableFuture<Void> allOf(Map<Member, ? extends CompletableFuture<?>> lists) {
+        return CompletableFuture.allOf(lists.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    private Map<Member, UnfinishedTransactions> takeAnswered(
+            Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> lists) {
+        Map<Member, UnfinishedTransactions> answered = new LinkedHashMap<>();
+        for (Member member : members) {
+            if (lists.get(member).isDone()) {
+                lists.remove(member).join().ifPresent(list -> answered.put(member, list));
+            }
+        }
+        return answered;
+    }
+
+    /** @param age in nanoseconds; younger transactions are left to their clients */
     private CompletableFuture<Integer> finish(Map<Member, UnfinishedTransactions> lists, long age) {
         long now = timer.nanoTime();
         Map<Left, Long> seen = new HashMap<>();
         List<CompletableFuture<Boolean>> finishing = new ArrayList<>();
         lists.forEach((member, list) -> {
             for (Unfinished prepared : list.prepared()) {
-                if (isOverdue(new Left(member, prepared.id(), false), seen, now, age)) {
+                if (isOverdue(new Left(member, prepared.id(), false), prepared, seen, now, age)) {
                     finishing.add(finishPart(member, list.group(), prepared.id(), lists));
                 }
             }
             for (Unfinished committed : list.committed()) {
-                if (isOverdue(new Left(member, committed.id(), true), seen, now, age)) {
+                if (isOverdue(new Left(member, committed.id(), true), committed, seen, now, age)) {
                     finishing.add(finishAll(member, committed, lists));
                 }
             }
             member.forgetRest();
         });
         synchronized (this) {
-            firstSeen = seen;
+            firstSeen.keySet().removeIf(left -> lists.containsKey(left.member()));
+            firstSeen.putAll(seen);
         }
         CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
         for (CompletableFuture<Boolean> each : finishing) {
@@ -132,10 +153,11 @@ public final class Finisher implements AutoCloseable {
         return count;
     }
 
-    private synchronized boolean isOverdue(Left left, Map<Left, Long> seen, long now, long age) {
+    /** Older servers do not report the age, so the time since the first look that found it counts too. */
+    private synchronized boolean isOverdue(Left left, Unfinished listed, Map<Left, Long> seen, long now, long age) {
         long since = firstSeen.getOrDefault(left, now);
         seen.put(left, since);
-        return now - since >= age;
+        return Math.max(now - since, listed.age().map(Durations::toNanos).orElse(0L)) >= age;
     }
 
     private static boolean failed(Throwable failure) {

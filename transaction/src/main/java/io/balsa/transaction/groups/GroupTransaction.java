@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Conditions and actions in several groups: all of the actions are executed, or none. {@link GroupTransactions#transaction} makes it.
  *
- * <p>One of the groups may have conditions and actions of all kinds. The others have only those on keys and counters, and write nothing that ends
+ * <p>One of the groups may have conditions and actions of all kinds. The others have only those on keys and counters, and name nothing that ends
  * with a session. Not thread-safe.
  */
 public final class GroupTransaction {
@@ -96,11 +96,20 @@ public final class GroupTransaction {
 
     /** Like {@link #commit}, without blocking. The future completes on a thread of one of the sessions. */
     public CompletableFuture<GroupTransactionResult> commitAsync() {
+        return commitAsync(true);
+    }
+
+    /** Like {@link #commit}, for a caller that does not care which groups object. That saves a log entry. */
+    boolean tryCommit() {
+        return groups.await(commitAsync(false)).isCommitted();
+    }
+
+    private CompletableFuture<GroupTransactionResult> commitAsync(boolean reportsAllGroups) {
         Map<String, Content> present = new LinkedHashMap<>();
         contents.forEach((group, content) -> {
             requireReadsBeforeChanges(content.actions());
             present.put(group, content.copy());
         });
-        return groups.commit(present);
+        return groups.commit(present, reportsAllGroups);
     }
 }

@@ -1,15 +1,18 @@
 package io.balsa.transaction.groups;
 
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
+import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionConflictException;
-import io.balsa.statemachine.transaction.TransactionId;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +25,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -46,13 +48,11 @@ import java.util.random.RandomGenerator;
  * <p>The names of the groups are the application's own. Thread-safe.
  */
 public final class GroupTransactions implements AutoCloseable {
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final int MOST_DOUBLINGS = 8;
+    private static final Backoff BACKOFF = Backoff.ofMillis(2, 500);
 
     /** A try may take three requests after the last pause: one to prepare, one to decide, and one to finish or to ask. */
     private static final int REQUESTS_OF_A_TRY = 4;
 
-    private final Map<String, Session> sessions;
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Timer timer;
     private final RandomGenerator random;
@@ -68,7 +68,6 @@ public final class GroupTransactions implements AutoCloseable {
         if (sessions.isEmpty()) {
             throw new IllegalArgumentException("transactions need at least one group");
         }
-        this.sessions = Map.copyOf(sessions);
         this.timer = timer;
         this.random = random;
         sessions.forEach((name, session) -> members.put(name, new Member(name, session.participant())));
@@ -112,8 +111,8 @@ public final class GroupTransactions implements AutoCloseable {
      * Calls a function that reads and writes keys in several groups, and then makes all of its changes at once, if others have not changed what it has read.
      * Otherwise it calls the function again, after growing pauses, up to the longest request timeout of the sessions.
      *
-     * <p>So the function may run several times, and should change nothing but by its view. It may read keys of different moments. Then its changes are
-     * not made.
+     * <p>So the function may run several times, and should change nothing but by its view. All its reads show one state of all groups: a read that
+     * can't ends the call with an exception, and the function is called again. A function that only reads writes no log entry.
      *
      * @return the result of the last call of the function
      * @throws TransactionConflictException if others have changed what it had read each time
@@ -122,25 +121,41 @@ public final class GroupTransactions implements AutoCloseable {
     public <T> T transact(Function<GroupView, T> function) {
         long deadline = deadline();
         for (int tries = 0; ; tries++) {
-            GroupView view = new GroupView(this);
-            T result = function.apply(view);
-            if (view.end().commit().isCommitted()) {
+            ReadSet reads = new ReadSet(this);
+            GroupView view = new GroupView(this, reads);
+            T result;
+            try {
+                result = function.apply(view);
+            } catch (Throwable failure) {
+                view.end();
+                // The failure may be due to a state that never existed.
+                if (reads.areConsistent()) {
+                    throw failure;
+                }
+                backOff(tries, deadline);
+                continue;
+            }
+            view.end();
+            if (view.commit()) {
                 return result;
             }
-            long pause = pauseNanos(tries);
-            if (timer.nanoTime() + pause - deadline > 0) {
-                throw new TransactionConflictException(
-                        "the transaction was not committed: others have changed what it had read, " + (tries + 1)
-                                + " times");
-            }
-            await(after(pause));
+            backOff(tries, deadline);
         }
     }
 
-    /** The session at a group. */
-    Session session(String group) {
-        requireGroup(group);
-        return sessions.get(group);
+    private void backOff(int tries, long deadline) {
+        try {
+            await(beforeRetry(tries, deadline, "others have changed what it had read"));
+        } catch (OutcomeUnknownException interrupted) {
+            NotAppliedException failure =
+                    new NotAppliedException("the transaction was not committed: the calling thread was interrupted");
+            failure.initCause(interrupted.getCause());
+            throw failure;
+        }
+    }
+
+    Participant participant(String group) {
+        return members.get(group).participant();
     }
 
     void requireGroup(String group) {
@@ -151,14 +166,15 @@ public final class GroupTransactions implements AutoCloseable {
 
     // ---- tries -----------------------------------------------------------------------------------------------------
 
-    CompletableFuture<GroupTransactionResult> commit(Map<String, GroupTransaction.Content> contents) {
+    CompletableFuture<GroupTransactionResult> commit(
+            Map<String, GroupTransaction.Content> contents, boolean reportsAllGroups) {
         if (contents.isEmpty()) {
             return CompletableFuture.completedFuture(new GroupTransactionResult(true, Map.of()));
         }
         Optional<String> decider = onlyGroupWithAllKinds(contents);
         List<Attempt.Part> parts = new ArrayList<>();
         contents.forEach((group, content) -> parts.add(new Attempt.Part(members.get(group), content)));
-        return tryFrom(0, parts, decider, deadline());
+        return tryFrom(0, new Attempt.Plan(parts, decider, reportsAllGroups), deadline());
     }
 
     /** The group with conditions or actions that can't be prepared; it must be the primary. */
@@ -193,56 +209,64 @@ public final class GroupTransactions implements AutoCloseable {
                                 || action instanceof Action.SetCounter);
     }
 
-    private CompletableFuture<GroupTransactionResult> tryFrom(
-            int tries, List<Attempt.Part> parts, Optional<String> decider, long deadline) {
-        return tryOnce(parts, decider).thenCompose(result -> {
-            if (result.isPresent()) {
-                return CompletableFuture.completedFuture(result.get());
+    private CompletableFuture<GroupTransactionResult> tryFrom(int tries, Attempt.Plan plan, long deadline) {
+        return tryOnce(plan).thenCompose(outcome -> {
+            if (outcome instanceof Attempt.Decided decided) {
+                return CompletableFuture.completedFuture(decided.result());
             }
-            long pause = pauseNanos(tries);
-            if (timer.nanoTime() + pause - deadline > 0) {
-                throw new TransactionConflictException(
-                        "the transaction was not committed: others hold what it names; it was tried " + (tries + 1)
-                                + " times");
+            if (outcome instanceof Attempt.MustDecide decider) {
+                return tryFrom(
+                        tries,
+                        new Attempt.Plan(plan.parts(), Optional.of(decider.group()), plan.reportsAllGroups()),
+                        deadline);
             }
-            return after(pause).thenCompose(over -> tryFrom(tries + 1, parts, decider, deadline));
+            return beforeRetry(tries, deadline, ((Attempt.Undone) outcome).reason())
+                    .thenCompose(over -> tryFrom(tries + 1, plan, deadline));
         });
     }
 
-    private CompletableFuture<Optional<GroupTransactionResult>> tryOnce(
-            List<Attempt.Part> parts, Optional<String> decider) {
+    private CompletableFuture<Attempt.Outcome> tryOnce(Attempt.Plan plan) {
         CompletableFuture<?> identified = CompletableFuture.completedFuture(null);
-        for (Attempt.Part part : parts) {
+        for (Attempt.Part part : plan.parts()) {
             identified = identified.thenCombine(part.member().identify(), (before, id) -> null);
         }
-        return identified.thenCompose(known -> {
-            // All clients choose the same group, so that two transactions meet where they prepare, and not where they
-            // decide.
-            Attempt.Part primary = parts.stream()
-                    .filter(part -> decider.isEmpty()
-                            || decider.get().equals(part.member().name()))
-                    .min(Comparator.comparing(part -> part.member().id()))
-                    .orElseThrow();
-            Optional<TransactionId> id =
-                    primary.member().participant().begin(primary.member().id());
-            return id.isEmpty()
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : new Attempt(
-                                    id.get(),
-                                    primary,
-                                    parts.stream()
-                                            .filter(part -> !part.equals(primary))
-                                            .toList())
-                            .run();
-        });
+        return identified
+                .exceptionally(failure -> {
+                    // Whatever became of the request for an id, the transaction has not begun.
+                    throw Attempt.notCommitted(Futures.unwrap(failure));
+                })
+                .thenCompose(known -> {
+                    // All clients choose the same group, so that two transactions meet where they prepare, and not
+                    // where they
+                    // decide.
+                    Member primary = plan.decider().map(members::get).orElseGet(() -> plan.parts().stream()
+                            .map(Attempt.Part::member)
+                            .min(Comparator.comparing(Member::id))
+                            .orElseThrow());
+                    return primary.participant()
+                            .begin(primary.id())
+                            .map(id -> new Attempt(id, primary, plan).run())
+                            .orElseGet(() -> CompletableFuture.completedFuture(
+                                    new Attempt.Undone("no session is open in group '" + primary.name() + "'")));
+                });
     }
 
-    /** Each pause is twice as long as the one before, and random from half of its length on. So two transactions don't meet again and again. */
-    private long pauseNanos(int tries) {
-        long longest = FIRST_PAUSE_NANOS << Math.min(tries, MOST_DOUBLINGS);
+    /**
+     * Completes after a random delay, so that two transactions don't meet again and again.
+     *
+     * @param obstacle why the last attempt failed
+     * @throws TransactionConflictException if there is no time for another attempt
+     */
+    private CompletableFuture<Void> beforeRetry(int tries, long deadline, String obstacle) {
+        long delay;
         synchronized (random) {
-            return longest / 2 + random.nextLong(longest / 2);
+            delay = BACKOFF.jitteredNanos(tries, random);
         }
+        if (timer.nanoTime() + delay - deadline > 0) {
+            throw new TransactionConflictException("the transaction was not committed within " + Durations.text(timeout)
+                    + ", in " + (tries + 1) + " attempts; the last one failed because " + obstacle);
+        }
+        return after(delay);
     }
 
     // The failure of the pause reaches the transaction.

@@ -1,10 +1,10 @@
 package io.balsa.transaction.groups;
 
 import io.balsa.statemachine.session.KeyValue;
-import io.balsa.statemachine.transaction.Condition;
+import io.balsa.statemachine.session.Lifetime;
+import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Transactions;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import io.balsa.transaction.groups.ReadSet.Name;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,52 +14,50 @@ import java.util.Optional;
  * function. Not thread-safe.
  */
 public final class GroupView {
-    private record Name(String group, String key) {}
-
     private final GroupTransactions groups;
-    private final GroupTransaction transaction;
-    private final Map<Name, Optional<KeyValue>> read = new HashMap<>();
-    /** The new values; empty for a deleted key. */
-    private final Map<Name, Optional<byte[]>> written = new LinkedHashMap<>();
+    private final ReadSet reads;
+    private final Map<Name, Action> written = new LinkedHashMap<>();
 
     private boolean hasEnded;
 
-    GroupView(GroupTransactions groups) {
+    GroupView(GroupTransactions groups, ReadSet reads) {
         this.groups = groups;
-        this.transaction = groups.transaction();
+        this.reads = reads;
     }
 
-    /** Reads a key. What this function has written has the revision 0. */
+    /**
+     * Reads a key. What this function has written has the revision 0.
+     *
+     * @throws io.balsa.statemachine.transaction.TransactionConflictException if the value does not fit those read before. The function is then called
+     *     again, even if it catches the exception
+     */
     public Optional<KeyValue> get(String group, String key) {
         Name name = name(group, key);
-        Optional<byte[]> own = written.get(name);
-        if (own != null) {
-            return own.map(value -> new KeyValue(key, value, 0, 0));
+        Action own = written.get(name);
+        if (own == null) {
+            return reads.get(name);
         }
-        return read.computeIfAbsent(name, absent -> {
-            Optional<KeyValue> value = groups.session(group).keyValues().get(key);
-            transaction.when(
-                    group,
-                    value.isPresent()
-                            ? new Condition.KeyHasRevision(key, value.get().revision())
-                            : new Condition.KeyExists(key, false));
-            return value;
-        });
+        return own instanceof Action.Put put ? Optional.of(new KeyValue(key, put.value(), 0, 0)) : Optional.empty();
     }
 
     /** Writes a key with UTF-8 text, when the function has ended. */
     public void put(String group, String key, String text) {
-        put(group, key, text.getBytes(StandardCharsets.UTF_8));
+        written.put(name(group, key), Transactions.put(key, text));
     }
 
     /** Writes a key, when the function has ended. */
     public void put(String group, String key, byte[] value) {
-        written.put(name(group, key), Optional.of(value.clone()));
+        written.put(name(group, key), Transactions.put(key, value.clone()));
+    }
+
+    /** Writes a key with UTF-8 text and a lifetime, when the function has ended. */
+    public void put(String group, String key, String text, Lifetime lifetime) {
+        written.put(name(group, key), Transactions.put(key, text, lifetime));
     }
 
     /** Deletes a key, when the function has ended. */
     public void delete(String group, String key) {
-        written.put(name(group, key), Optional.empty());
+        written.put(name(group, key), Transactions.delete(key));
     }
 
     private Name name(String group, String key) {
@@ -70,12 +68,18 @@ public final class GroupView {
         return new Name(group, key);
     }
 
-    /** The transaction with all that the function has read and written. */
-    GroupTransaction end() {
+    /** From now on the function can't use it. */
+    void end() {
         hasEnded = true;
-        written.forEach((name, value) -> transaction.then(
-                name.group(),
-                value.isPresent() ? Transactions.put(name.key(), value.get()) : Transactions.delete(name.key())));
-        return transaction;
+    }
+
+    /** Makes the changes of the function. Returns false if it must be called again. */
+    boolean commit() {
+        if (written.isEmpty() || reads.isOutdated()) {
+            return reads.areConsistent();
+        }
+        GroupTransaction transaction = reads.asConditions();
+        written.forEach((name, change) -> transaction.then(name.group(), change));
+        return transaction.tryCommit();
     }
 }

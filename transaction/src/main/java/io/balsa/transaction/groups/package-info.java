@@ -35,6 +35,10 @@
  * again, after a random pause that grows. All clients choose the same primary for the same groups, so most transactions meet in the first step, and not
  * after some groups have prepared.
  *
+ * <p><b>The choice of the primary</b> is invisible to applications. If a transaction fails at step 1, {@link io.balsa.transaction.groups.DryRun} checks
+ * the primary's conditions too. A group that can't prepare its part becomes the primary: one with locks or services in it, or with a value that ends
+ * with a session. A TTL is suspended while the key is locked; before command format 8, it too makes its group the primary.
+ *
  * <p><b>Ids.</b> Each group has a random id, which it gets when it first takes part in a transaction. A cluster that begins anew with a backup gets
  * another one. So no decision is asked of a cluster that does not know it, whatever the application calls its groups.
  */

@@ -3,11 +3,15 @@ package io.balsa.transaction.groups;
 import static io.balsa.statemachine.transaction.Transactions.key;
 import static io.balsa.statemachine.transaction.Transactions.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.VirtualGroups;
+import io.balsa.statemachine.transaction.Participant;
+import io.balsa.statemachine.transaction.TransactionConflictException;
+import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +75,41 @@ class DeadClientsTest {
         }
         assertThat(everCommitted).isTrue();
         assertThat(everUndone).isTrue();
+    }
+
+    private static Participant leavePartIn(VirtualGroups groups, VirtualGroups.ClientProcess process) {
+        Participant primary = process.sessions().get("eu").participant();
+        Participant other = process.sessions().get("us").participant();
+        TransactionId id = primary.begin(groups.await(primary.identify())).orElseThrow();
+        groups.await(other.prepare(groups.await(other.identify()), id, List.of(), List.of(put("account", "1"))));
+        return other;
+    }
+
+    @Test
+    void aNewClientFinishesAnOldPartAtItsFirstLookAlthoughAThirdGroupIsDown() {
+        VirtualGroups groups = new VirtualGroups(GROUPS.toArray(String[]::new));
+        VirtualGroups.ClientProcess process = groups.process(LONG);
+        Participant other = leavePartIn(groups, process);
+        groups.advance(Duration.ofMinutes(1));
+        groups.await(process.sessions().get("us").keyValues().putAsync("moves the clock", new byte[0]));
+        groups.cutOff("asia", true);
+
+        over(groups, process).finisher().start();
+        groups.advance(Duration.ofMillis(2_500));
+
+        assertThat(groups.await(other.unfinished()).prepared()).isEmpty();
+    }
+
+    @Test
+    void aTransactionThatALockOutlastsNamesTheKey() {
+        VirtualGroups groups = new VirtualGroups(GROUPS.toArray(String[]::new));
+        VirtualGroups.ClientProcess process = groups.process(LONG);
+        leavePartIn(groups, process);
+
+        assertThatThrownBy(() -> groups.await(transfer(over(groups, process), 1)))
+                .hasCauseInstanceOf(TransactionConflictException.class)
+                .hasMessageContaining("within 2s")
+                .hasMessageContaining("'account'");
     }
 
     private static GroupTransactions over(VirtualGroups groups, VirtualGroups.ClientProcess process) {

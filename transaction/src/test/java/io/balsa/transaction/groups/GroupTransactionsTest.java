@@ -13,15 +13,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +146,99 @@ class GroupTransactionsTest {
         assertThat(moved).isEqualTo(100);
         assertThat(eu.keyValues().get("account/7")).isEmpty();
         assertThat(text(us, "account/8")).isEqualTo("100");
+    }
+
+    @Test
+    void everyClusterMayHaveKeysWithATtl() {
+        Lifetime hour = Lifetime.of(Duration.ofHours(1));
+        for (String expected : List.of("", "x", "xx")) {
+            String seen = groups.transact(keys -> {
+                String text = keys.get("eu", "ttl").map(KeyValue::text).orElse("");
+                keys.put("eu", "ttl", text + "x", hour);
+                keys.put("us", "ttl", text + "x", hour);
+                return text;
+            });
+            assertThat(seen).isEqualTo(expected);
+        }
+        assertThat(us.keyValues().get("ttl").orElseThrow().remaining()).isPresent();
+    }
+
+    private static int balance(GroupView accounts, String group, String key) {
+        return accounts.get(group, key)
+                .map(value -> Integer.parseInt(value.text()))
+                .orElse(0);
+    }
+
+    @Test
+    void aFunctionNeverSeesAStateThatDidNotExist() {
+        List<Integer> sums = new ArrayList<>();
+        AtomicInteger calls = new AtomicInteger();
+        groups.transact(accounts -> {
+            int target = balance(accounts, "us", "account/8");
+            if (calls.incrementAndGet() == 1) {
+                groups.transaction()
+                        .then("eu", put("account/7", "0"))
+                        .then("us", put("account/8", "100"))
+                        .commit();
+            }
+            try {
+                return sums.add(target + balance(accounts, "eu", "account/7"));
+            } catch (RuntimeException e) {
+                throw new AssertionError("not for the caller", e);
+            }
+        });
+
+        assertThat(sums).containsExactly(100);
+    }
+
+    /** The key that was absent is absent again when it is read for the second time. */
+    @Test
+    void aFunctionNeverMissesAKeyThatMovesBackAndForth() {
+        eu.keyValues().put("token", "1");
+        AtomicInteger calls = new AtomicInteger();
+        groups.transact(keys -> {
+            keys.get("us", "token");
+            if (calls.incrementAndGet() == 1) {
+                groups.transaction()
+                        .then("eu", delete("token"))
+                        .then("us", put("token", "1"))
+                        .commit();
+                groups.transaction()
+                        .then("eu", put("token", "1"))
+                        .then("us", delete("token"))
+                        .commit();
+            }
+            return keys.get("eu", "token");
+        });
+
+        assertThat(calls).hasValue(2);
+    }
+
+    @Test
+    void anExceptionOfAFunctionThatHasSeenOneStateReachesTheCaller() {
+        AtomicReference<GroupView> kept = new AtomicReference<>();
+        assertThatThrownBy(() -> groups.transact(accounts -> {
+                    kept.set(accounts);
+                    accounts.put("us", "account/8", "1");
+                    throw new ArithmeticException("sum " + balance(accounts, "eu", "account/7"));
+                }))
+                .hasMessage("sum 100");
+
+        assertThat(text(us, "account/8")).isEqualTo("0");
+        assertThatThrownBy(() -> kept.get().get("eu", "late")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aFunctionThatOnlyReadsIsNotBoundByTheLimitsOfATransaction() {
+        int sum = groups.transact(accounts -> {
+            int all = balance(accounts, "us", "account/8");
+            for (int number = 0; number <= 1_000; number++) {
+                all += balance(accounts, "eu", "account/" + number);
+            }
+            return all;
+        });
+
+        assertThat(sum).isEqualTo(100);
     }
 
     /** Another client stops after it has prepared a part. */

@@ -1,7 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.raft.node.BalsaVersion;
-import io.balsa.server.command.CommonCommands;
+import io.balsa.server.demo.Terminal;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -15,6 +15,7 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
@@ -80,12 +81,12 @@ public final class Balsa {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
             }
         }
-        StandardOutput standardOutput = new StandardOutput(new FileOutputStream(FileDescriptor.out));
-        PrintWriter out = new PrintWriter(standardOutput, true, StandardCharsets.UTF_8);
+        StandardOutput out = new StandardOutput(
+                new FileOutputStream(FileDescriptor.out), () -> Terminal.isTerminal(1), PipeReader::whenGone);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         int exitCode = runTyped(out, err, arguments);
-        if (exitCode == ExitCode.OK.code() && out.checkError()) {
-            exitCode = notWritten(standardOutput, err);
+        if (exitCode == ExitCode.OK.code() && (out.checkError() || out.isUnread())) {
+            exitCode = notWritten(out, err);
         }
         err.flush();
         return exitCode;
@@ -110,7 +111,11 @@ public final class Balsa {
         return ExitCode.FAILURE.code();
     }
 
-    /** Runs one command line, and gives its exit code. */
+    /**
+     * Runs one command line, and gives its exit code.
+     *
+     * @param out gets the form for a terminal, unless it is a {@link StandardOutput} that is none
+     */
     public static int run(PrintWriter out, PrintWriter err, String... arguments) {
         for (int i = 0; i < arguments.length; i++) {
             Optional<String> problem = UnicodeText.problem("argument " + (i + 1), arguments[i]);
@@ -119,18 +124,22 @@ public final class Balsa {
                 return ExitCode.USAGE.code();
             }
         }
-        Optional<Runnable> common = CommonCommands.find(out, err, arguments);
-        if (common.isPresent()) {
-            try {
-                common.get().run();
-                return ExitCode.OK.code();
-            } catch (RuntimeException failure) {
-                return printFailure(failure, err);
-            }
+        int exitCode = commandLine(arguments).setOut(out).setErr(err).execute(arguments);
+        if (exitCode == ExitCode.OK.code() && out instanceof StandardOutput standard && standard.isInexact()) {
+            printError(
+                    err,
+                    "the command ran, but its output is not exact: a name or a value has hidden characters, such as a"
+                            + " line break, or is not UTF-8; --output json prints it exactly");
+            return ExitCode.FAILURE.code();
         }
+        return exitCode;
+    }
+
+    /** The part of the tree of commands that these arguments need. */
+    static CommandLine commandLine(String[] arguments) {
         CommandLine root = new CommandLine(new Balsa());
         CommandTree.addNamed(root, arguments);
-        return configure(root).setOut(out).setErr(err).execute(arguments);
+        return configure(root);
     }
 
     /** The whole tree of commands. */
@@ -141,23 +150,33 @@ public final class Balsa {
     }
 
     private static CommandLine configure(CommandLine root) {
-        Failures failures = new Failures();
+        Handlers handlers = new Handlers();
         return root.registerConverter(Duration.class, new DurationConverter())
                 .registerConverter(Path.class, new PathConverter())
                 // A key that begins with @ is a key, not the name of a file with further arguments.
                 .setExpandAtFiles(false)
+                // Otherwise a value such as -hX9 would be -h and further options.
+                .setPosixClusteredShortOptionsAllowed(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
-                .setParameterExceptionHandler(failures)
-                .setExecutionExceptionHandler(failures);
+                .setExecutionStrategy(handlers)
+                .setParameterExceptionHandler(handlers)
+                .setExecutionExceptionHandler(handlers);
     }
 
-    /** A class instead of two lambdas, since Java can't archive lambdas of these interfaces. */
-    private static final class Failures implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    /** A class instead of lambdas, since Java can't archive lambdas of these interfaces. */
+    private static final class Handlers
+            implements IExecutionStrategy, IParameterExceptionHandler, IExecutionExceptionHandler {
+        @Override
+        public int execute(ParseResult parsed) {
+            AmbiguousArguments.reject(parsed);
+            return new CommandLine.RunLast().execute(parsed);
+        }
+
         @Override
         public int handleParseException(ParameterException failure, String[] arguments) {
-            return printUsageError(failure);
+            return printUsageError(failure, arguments);
         }
 
         @Override
@@ -166,21 +185,21 @@ public final class Balsa {
         }
     }
 
-    private static int printUsageError(ParameterException e) {
+    private static int printUsageError(ParameterException e, String[] arguments) {
         CommandLine command = e.getCommandLine();
-        printError(command.getErr(), message(e));
+        printError(command.getErr(), message(e, AmbiguousArguments.hint(e, arguments)));
         command.getErr()
                 .println("Try '" + command.getCommandSpec().qualifiedName() + " --help' to see how it is " + "used.");
         return ExitCode.USAGE.code();
     }
 
-    private static String message(ParameterException e) {
+    private static String message(ParameterException e, String hint) {
         if (e instanceof UnmatchedArgumentException unmatched) {
             List<String> meant = unmatched.getSuggestions();
-            return "'" + unmatched.getUnmatched().get(0) + "' is neither a command nor an option here"
+            return "'" + unmatched.getUnmatched().get(0) + "' is neither a command nor an option here" + hint
                     + (meant.isEmpty() ? "" : "; did you mean " + String.join(" or ", meant) + "?");
         }
-        return e.getMessage().replaceAll("\\s*\\R\\s*", " ");
+        return e.getMessage().replaceAll("\\s*\\R\\s*", " ") + hint;
     }
 
     private static int printFailure(Exception e, PrintWriter err) {

@@ -2,37 +2,98 @@ package io.balsa.server;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/** Writes to standard output, and remembers whether a write failed because the reader of a pipe has ended. */
-final class StandardOutput extends OutputStream {
-    private final OutputStream target;
-    private boolean unread;
+/** The standard output of this process: text in UTF-8 or raw bytes, and what is known about its reader. Thread-safe. */
+public final class StandardOutput extends PrintWriter {
+    private final Bytes bytes;
+    private final BooleanSupplier isTerminal;
+    private final Consumer<Runnable> whenReaderExits;
+    private volatile boolean isInexact;
 
-    StandardOutput(OutputStream target) {
-        this.target = target;
+    /**
+     * @param isTerminal only called by commands whose output depends on it
+     * @param whenReaderExits takes an action to run when the reader of a pipe exits
+     */
+    StandardOutput(OutputStream target, BooleanSupplier isTerminal, Consumer<Runnable> whenReaderExits) {
+        this(new Bytes(target), isTerminal, whenReaderExits);
     }
 
-    /** Whether standard output is a pipe whose reader has ended, as {@code head} does after a few lines. */
-    boolean isUnread() {
-        return unread;
+    private StandardOutput(Bytes bytes, BooleanSupplier isTerminal, Consumer<Runnable> whenReaderExits) {
+        super(bytes, true, StandardCharsets.UTF_8);
+        this.bytes = bytes;
+        this.isTerminal = isTerminal;
+        this.whenReaderExits = whenReaderExits;
     }
 
-    @Override
-    public void write(int value) throws IOException {
-        write(new byte[] {(byte) value}, 0, 1);
+    /** Whether the output goes to a terminal, not to a file or another program. */
+    public boolean isTerminal() {
+        return isTerminal.getAsBoolean();
     }
 
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
+    /** Writes bytes unchanged. {@link #checkError} reports a failure. */
+    public void writeBytes(byte[] content) {
+        flush();
         try {
-            target.write(bytes, offset, length);
+            bytes.write(content);
         } catch (IOException failure) {
-            // Only the text of the exception shows that the error was EPIPE.
-            unread |= String.valueOf(failure.getMessage())
-                    .toLowerCase(Locale.ROOT)
-                    .contains("broken pipe");
-            throw failure;
+            setError();
+        }
+    }
+
+    /** Records that a file or a program got an escape or a placeholder instead of the data. The command then fails. */
+    public void markInexact() {
+        isInexact = true;
+    }
+
+    public boolean isInexact() {
+        return isInexact;
+    }
+
+    /** Runs an action when the reader of the pipe exits, even if nothing more is written. */
+    public void whenUnread(Runnable action) {
+        CompletableFuture<Void> unused = bytes.unread.thenRun(action);
+        if (!isTerminal()) {
+            whenReaderExits.accept(() -> bytes.unread.complete(null));
+        }
+    }
+
+    /** Whether this is a pipe whose reader has exited, as {@code head} does after a few lines. */
+    boolean isUnread() {
+        return bytes.unread.isDone();
+    }
+
+    private static final class Bytes extends OutputStream {
+        private final OutputStream target;
+        private final CompletableFuture<Void> unread = new CompletableFuture<>();
+
+        Bytes(OutputStream target) {
+            this.target = target;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            try {
+                target.write(bytes, offset, length);
+            } catch (IOException failure) {
+                // Only the text of the exception shows that the error was EPIPE.
+                if (String.valueOf(failure.getMessage())
+                        .toLowerCase(Locale.ROOT)
+                        .contains("broken pipe")) {
+                    unread.complete(null);
+                }
+                throw failure;
+            }
         }
     }
 }

@@ -10,7 +10,7 @@
  * <tr><td>where messages of other servers enter<td>{@link io.balsa.raft.network.InboundPeer}
  * <tr><td>where messages to other servers leave<td>{@link io.balsa.raft.network.PeerOutbox}
  * <tr><td>how a client sends its requests<td>{@link io.balsa.raft.network.NettyRaftService}, {@link
- *     io.balsa.raft.network.ServerConnection}; a short command its first ones: {@link io.balsa.raft.network.PlainRaftService}
+ *     io.balsa.raft.network.ServerConnection}
  * <tr><td>which servers and clients may connect<td>{@link io.balsa.raft.network.PeerGate}, {@link io.balsa.raft.network.ClientGate}
  * <tr><td>how much memory clients may use, and how many may connect<td>{@link io.balsa.raft.network.ClientCapacity}
  * <tr><td>which user a client is<td>{@link io.balsa.raft.network.ClientIdentities}

@@ -61,17 +61,8 @@ public final class Cluster {
             description = "How long a request may take, including retries. Default: 5s.")
     private Duration timeout = Duration.ofSeconds(5);
 
-    /** With the options that a command has when none is typed. */
-    public Cluster() {}
-
-    /** With these addresses instead of the usual ones. */
-    Cluster(String addresses) {
-        this.addresses = addresses;
-    }
-
     /** The addresses for clients, as the user gave them. */
     public List<HostAndPort> endpoints() {
-        // A stream would add its classes to the start of `kv get`.
         Set<HostAndPort> distinct = new LinkedHashSet<>();
         for (String address : addresses.split(",", -1)) {
             distinct.add(CommandFailure.unlessWrong("--cluster: ", () -> HostAndPort.parse(address.strip())));
@@ -99,11 +90,6 @@ public final class Cluster {
         Optional<Credentials> credentials = user.credentials();
         return address -> new NettyRaftService(
                 address, "", limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
-    }
-
-    /** Whether connections have neither TLS nor a user. */
-    boolean isPlain() {
-        return tls.options().isEmpty() && user.credentials().isEmpty();
     }
 
     public Duration timeout() {

@@ -3,9 +3,12 @@ package io.balsa.server.command;
 import io.balsa.cap.DefaultLevelService;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.network.ClientCluster;
+import io.balsa.raft.network.NettyRaftService;
+import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.RaftConnection;
 import io.balsa.raft.network.ServiceConnectionLimits;
-import io.balsa.raft.network.ShortConnections;
+import io.balsa.raft.network.Tls;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import java.time.Duration;
@@ -16,7 +19,7 @@ final class CommandClient implements AutoCloseable {
     /** So that another node is asked in time. */
     private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(2);
 
-    private final ShortConnections connections;
+    private final NetworkThreads threads;
     private final RaftClient client;
     private final StateClient state;
     private volatile boolean isDegraded;
@@ -28,15 +31,15 @@ final class CommandClient implements AutoCloseable {
     CommandClient(List<HostAndPort> addresses, SessionOptions options, boolean nodesChooseLevel) {
         Duration timeout = options.requestTimeout();
         Duration half = timeout.dividedBy(2).plusMillis(1);
-        connections = new ShortConnections(
-                addresses,
-                ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(timeout.toMillis()),
-                options.tls(),
-                options.credentials());
+        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(timeout.toMillis());
+        Tls tls = Tls.open(options.tls());
+        threads = NetworkThreads.create("command", 1);
+        ClientCluster cluster = ClientCluster.of("", addresses, limits, tls, threads);
         client = RaftClient.builder()
                 .addresses(addresses.stream().map(HostAndPort::toString).toList())
                 .connector(address -> {
-                    RaftConnection connection = connections.to(HostAndPort.parse(address));
+                    RaftConnection connection = new NettyRaftService(
+                            HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads);
                     return nodesChooseLevel ? new DefaultLevelService(connection, () -> isDegraded = true) : connection;
                 })
                 .executor(Runnable::run)
@@ -58,6 +61,6 @@ final class CommandClient implements AutoCloseable {
     public void close() {
         state.close();
         client.close();
-        connections.close();
+        threads.close();
     }
 }

@@ -1,11 +1,9 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
-import io.balsa.server.direct.DirectGet;
 import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
@@ -15,9 +13,7 @@ import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Lifetime;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +34,6 @@ import picocli.CommandLine.Parameters;
         classes = {KvListCommand.class, KvWatchCommand.class, KvExportCommand.class, KvImportCommand.class})
 public final class KvCommand {
     private static final String STANDARD_INPUT = "-";
-    /** Stands for a value in tables. */
-    static final String NOT_TEXT = "(not text)";
-
     static final String REVISION_DESCRIPTION =
             "Show what was there after this revision. The cluster has the last 100,000 changes, or fewer if they are large.";
 
@@ -61,12 +54,14 @@ public final class KvCommand {
                             })
                     Consistency consistency,
             @Option(names = "--revision", paramLabel = "REVISION", description = REVISION_DESCRIPTION) Long revision,
+            @Mixin ValueFormat format,
             @Mixin Cluster cluster,
             @Mixin Output output) {
         if (revision != null && consistency != null) {
             throw new CommandFailure(
                     ExitCode.USAGE, "--revision and --consistency exclude each other: a revision never changes");
         }
+        format.check(output);
         Optional<KeyValue> found;
         if (revision != null) {
             found = cluster.request(client -> client.keyValues().getAt(key, revision));
@@ -76,26 +71,10 @@ public final class KvCommand {
             // The nodes choose the consistency.
             found = cluster.read(output, client -> client.keyValues().get(key));
         }
-        printFound(output, key, found);
-    }
-
-    /** Like {@link #get} without options, and tries {@link DirectGet} first. */
-    static void getQuickly(String key, int patienceMillis, Cluster cluster, Output output) {
-        List<HostAndPort> addresses = cluster.endpoints();
-        Optional<DirectGet.Found> found =
-                cluster.isPlain() ? DirectGet.read(addresses, key, patienceMillis) : Optional.empty();
-        if (found.isPresent()) {
-            printFound(output, key, found.get().value());
-        } else {
-            get(key, null, null, cluster, output);
-        }
-    }
-
-    private static void printFound(Output output, String key, Optional<KeyValue> found) {
         if (found.isEmpty()) {
             throw absent(output, key);
         }
-        printValues(output, KeyJson.of(key, found), List.of(found.get().value()));
+        format.print(output, KeyJson.of(key, found), List.of(found.get().value()));
     }
 
     /** How new the value must be. */
@@ -266,20 +245,5 @@ public final class KvCommand {
             output.print(json, "");
         }
         return new CommandFailure(code, reason);
-    }
-
-    /** Prints values as a shell hands them on, and says if one of them is not text. */
-    static void printValues(Output output, Map<String, ?> json, List<byte[]> values) {
-        // A stream would add its classes to the start of `kv get`.
-        List<String> lines = new ArrayList<>();
-        boolean isText = true;
-        for (byte[] value : values) {
-            lines.add(new String(value, StandardCharsets.UTF_8));
-            isText &= KeyJson.textOf(value).isPresent();
-        }
-        output.printExactly(json, lines);
-        if (!output.isJson() && !isText) {
-            output.note("the value is not UTF-8, so the text lacks parts of it; --output json has all of it as base64");
-        }
     }
 }

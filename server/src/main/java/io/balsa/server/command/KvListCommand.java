@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Lists the keys, sorted by their bytes in UTF-8, with the beginnings of their values. --output json prints whole "
-                    + "values.",
+            "Lists the keys, sorted by their bytes in UTF-8, with their values. A terminal shows only the beginning of a long value.",
             "All of them are shown as they were at one revision. `kv get` prints one value."
         })
 final class KvListCommand extends ClusterCommand {
@@ -112,7 +111,7 @@ final class KvListCommand extends ClusterCommand {
         if (isKeysOnly) {
             return range;
         }
-        return output.isJson() ? range.withValues() : range.withValuesUpTo(SHOWN_BYTES);
+        return output.isJson() || !output.isForPeople() ? range.withValues() : range.withValuesUpTo(SHOWN_BYTES);
     }
 
     private KeyPage read(KeyValues values, KeyRange range) {
@@ -142,17 +141,15 @@ final class KvListCommand extends ClusterCommand {
     }
 
     /** Keys are never shortened, since users need them for `kv get`. The values get the rest of the line. */
-    static List<String> lines(List<KeyInfo> keys) {
+    private List<String> lines(List<KeyInfo> keys) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEAD);
         keys.forEach(key ->
                 rows.add(List.of(key.key(), Long.toString(key.revision()), Integer.toString(key.size()), value(key))));
-        return Output.table(rows, SHORTEST_VALUE);
+        return output.fittedTable(rows, SHORTEST_VALUE);
     }
 
-    private static String value(KeyInfo key) {
-        return KeyJson.text(key)
-                .map(text -> text + (KeyJson.isTruncated(key) ? ELLIPSIS : ""))
-                .orElse(KvCommand.NOT_TEXT);
+    private String value(KeyInfo key) {
+        return output.cell(KeyJson.text(key).map(text -> text + (KeyJson.isTruncated(key) ? ELLIPSIS : "")));
     }
 }

@@ -53,6 +53,7 @@ final class KvWatchCommand extends ClusterCommand {
     public Integer call() throws InterruptedException {
         KeyRange keys = isPrefix ? KeyRange.of(key) : KeyRange.ofKey(key);
         CompletableFuture<Void> ended = new CompletableFuture<>();
+        output.stopWatchBy(() -> ended.complete(null));
         try (Signals signals = Signals.handle(signal -> ended.complete(null));
                 StateClient client = cluster.withoutSession();
                 KeyWatch watch = begin(client, hasPrevious ? keys.withPrevious() : keys, new Printer(ended))) {
@@ -121,10 +122,10 @@ final class KvWatchCommand extends ClusterCommand {
                     String.format(Locale.ROOT, "%-8d", revision),
                     String.format(Locale.ROOT, "%-7s", changes.areAllKeys() ? "present" : KeyJson.name(change.kind())),
                     change.key(),
-                    TextWidth.fitted(text(change.previous()), PREVIOUS_COLUMNS),
+                    hasPrevious ? previous(change) : "",
                     text(change.value())));
         }
-        return rows.isEmpty() ? List.of() : Output.table(rows, SHORTEST_VALUE);
+        return rows.isEmpty() ? List.of() : output.fittedTable(rows, SHORTEST_VALUE);
     }
 
     private List<String> row(String revision, String change, String name, String before, String value) {
@@ -139,8 +140,12 @@ final class KvWatchCommand extends ClusterCommand {
         return text + " ".repeat(Math.max(0, columns - TextWidth.of(text)));
     }
 
-    private static String text(Optional<KeyValue> value) {
-        return value.map(found -> KeyJson.textOf(found.value()).orElse(KvCommand.NOT_TEXT))
-                .orElse("");
+    private String previous(KeyChange change) {
+        String text = text(change.previous());
+        return output.isForPeople() ? TextWidth.fitted(text, PREVIOUS_COLUMNS) : text;
+    }
+
+    private String text(Optional<KeyValue> value) {
+        return value.map(found -> output.cell(found.value())).orElse("");
     }
 }

@@ -40,11 +40,11 @@ final class LockListCommand extends ClusterCommand {
     }
 
     /** Names are never shortened, since users need them for `lock show`. The holders get the rest of the line. */
-    static List<String> lines(List<LockInfo> locks) {
+    private List<String> lines(List<LockInfo> locks) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEAD);
         locks.forEach(lock -> lock.holder().ifPresent(holder -> rows.add(row(lock, holder))));
-        return Output.table(rows, SHORTEST_HOLDER);
+        return output.fittedTable(rows, SHORTEST_HOLDER);
     }
 
     private static List<String> row(LockInfo lock, LockInfo.Holder holder) {

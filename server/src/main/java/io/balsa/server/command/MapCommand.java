@@ -35,15 +35,17 @@ public final class MapCommand {
     static void get(
             @Parameters(paramLabel = "MAP") String map,
             @Parameters(paramLabel = "KEY") String key,
+            @Mixin ValueFormat format,
             @Mixin Cluster cluster,
             @Mixin Output output) {
+        format.check(output);
         List<byte[]> values = send(cluster, client -> client.get(map, key));
         Map<String, Object> json = new JsonObject()
                 .with("key", key)
                 .with("exists", !values.isEmpty())
                 .withAll(entry(key, values));
         if (!values.isEmpty() || output.isJson()) {
-            KvCommand.printValues(output, json, values);
+            format.print(output, json, values);
         }
         if (values.isEmpty()) {
             throw new CommandFailure(ExitCode.NOT_FOUND, "'" + key + "' has no value in the map '" + map + "'");
@@ -78,7 +80,7 @@ public final class MapCommand {
         List<List<String>> table = new ArrayList<>(List.of(List.of("KEY", "VALUE")));
         send(cluster, client -> client.entries(map)).forEach((key, values) -> {
             json.add(entry(key, values));
-            values.forEach(value -> table.add(List.of(key, KeyJson.textOf(value).orElse(KvCommand.NOT_TEXT))));
+            values.forEach(value -> table.add(List.of(key, output.cell(value))));
         });
         output.print(Map.of("entries", json), Output.table(table));
     }

@@ -3,11 +3,15 @@ package io.balsa.server.command;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.PrintableText;
+import io.balsa.server.StandardOutput;
 import io.balsa.server.json.JsonWriter;
+import io.balsa.server.json.KeyJson;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -32,25 +36,34 @@ public final class Output {
             description = "The format of results. json prints one object for each result, in one line.")
     private Format format = Format.TEXT;
 
-    private PrintWriter out;
-    private PrintWriter err;
-
-    /** Prints to the streams of the command that has this option. */
-    public Output() {}
-
-    /** Prints to these streams. */
-    Output(Format format, PrintWriter out, PrintWriter err) {
-        this.format = format;
-        this.out = out;
-        this.err = err;
-    }
+    private volatile Runnable stopWatch = () -> {};
+    private volatile boolean hasNotedEscapes;
 
     private PrintWriter out() {
-        return out == null ? command.commandLine().getOut() : out;
+        return command.commandLine().getOut();
     }
 
     private PrintWriter err() {
-        return err == null ? command.commandLine().getErr() : err;
+        return command.commandLine().getErr();
+    }
+
+    /** Whether a person reads the results. Only then may they be shortened or escaped without a failure of the command. */
+    boolean isForPeople() {
+        return !(out() instanceof StandardOutput standard) || standard.isTerminal();
+    }
+
+    private void markInexact() {
+        if (out() instanceof StandardOutput standard && !isJson() && !standard.isTerminal()) {
+            standard.markInexact();
+        }
+    }
+
+    /** Stops a watch when its reader exits, or after a result that is not exact. {@code main} finds the exit code for both. */
+    void stopWatchBy(Runnable stop) {
+        stopWatch = stop;
+        if (out() instanceof StandardOutput standard) {
+            standard.whenUnread(stop);
+        }
     }
 
     public boolean isJson() {
@@ -68,7 +81,14 @@ public final class Output {
         printExactly(object, printable);
         if (!isJson() && !printable.equals(lines)) {
             // Another command would take the escapes for a part of the name.
-            note("hidden characters are printed as escapes; --output json has the exact text");
+            markInexact();
+            if (!hasNotedEscapes && isForPeople()) {
+                hasNotedEscapes = true;
+                note("hidden characters are printed as escapes; --output json has the exact text");
+            }
+        }
+        if (out() instanceof StandardOutput standard && standard.isInexact()) {
+            stopWatch.run();
         }
     }
 
@@ -94,6 +114,29 @@ public final class Output {
         }
     }
 
+    /** Prints a value byte for byte, without a line break after it. */
+    void printRaw(byte[] value) {
+        if (out() instanceof StandardOutput standard) {
+            standard.writeBytes(value);
+        } else {
+            out().print(new String(value, StandardCharsets.UTF_8));
+        }
+        requireWritten();
+    }
+
+    /** A value as a cell of a table that will be printed. */
+    String cell(byte[] value) {
+        return cell(KeyJson.textOf(value));
+    }
+
+    /** @param text empty if the value is not UTF-8 */
+    String cell(Optional<String> text) {
+        if (text.isEmpty()) {
+            markInexact();
+        }
+        return text.orElse("(not text)");
+    }
+
     /** Prints one result: the object as JSON, or else the line. */
     public void print(Map<String, ?> object, String line) {
         print(object, List.of(line));
@@ -107,6 +150,10 @@ public final class Output {
 
     private void printLine(String line) {
         out().println(line);
+        requireWritten();
+    }
+
+    private void requireWritten() {
         // This also flushes.
         if (out().checkError()) {
             throw new CommandFailure(ExitCode.FAILURE, "standard output cannot be written, so a result is not shown");
@@ -114,54 +161,60 @@ public final class Output {
     }
 
     /**
-     * Lines of a table like {@link #table(List)}. Its last column gets the rest of a line of 80 columns, and at least some.
+     * Lines of a table like {@link #table}. In a terminal, its last column gets the rest of a line of 80 columns. A file or a pipe gets all of it.
      *
      * @param shortestLast how many columns the last one gets at least
      */
-    public static List<String> table(List<List<String>> rows, int shortestLast) {
+    List<String> fittedTable(List<List<String>> rows, int shortestLast) {
+        if (!isForPeople()) {
+            return table(rows);
+        }
         int last = rows.get(0).size() - 1;
         int left = WIDTH;
         for (int column = 0; column < last; column++) {
             int at = column;
             left -= COLUMN_GAP.length()
-                    + rows.stream()
-                            .mapToInt(row -> TextWidth.of(PrintableText.of(row.get(at))))
-                            .max()
-                            .orElse(0);
+                    + rows.stream().mapToInt(row -> widthOf(row.get(at))).max().orElse(0);
         }
         int columns = Math.max(shortestLast, left);
         return table(rows.stream()
                 .map(row -> {
-                    List<String> shortened = new ArrayList<>(row);
-                    shortened.set(last, TextWidth.fitted(PrintableText.of(row.get(last)), columns));
+                    List<String> shortened =
+                            new ArrayList<>(row.stream().map(PrintableText::of).toList());
+                    shortened.set(last, TextWidth.fitted(shortened.get(last), columns));
                     return shortened;
                 })
                 .toList());
     }
 
-    /** Lines of a table whose first row is its head. Its texts have a form for people, see {@link PrintableText}. */
-    public static List<String> table(List<List<String>> texts) {
-        List<List<String>> rows = texts.stream()
-                .map(row -> row.stream().map(PrintableText::of).toList())
-                .toList();
-        int columns = rows.get(0).size();
-        int[] widths = new int[columns];
+    /** Lines of a table whose first row is its head. The columns are aligned once {@link #print} has escaped hidden characters. */
+    public static List<String> table(List<List<String>> rows) {
+        int[] widths = new int[rows.get(0).size() - 1];
         for (List<String> row : rows) {
-            for (int column = 0; column < columns; column++) {
-                widths[column] = Math.max(widths[column], TextWidth.of(row.get(column)));
+            for (int column = 0; column < widths.length; column++) {
+                widths[column] = Math.max(widths[column], widthOf(row.get(column)));
             }
         }
         List<String> lines = new ArrayList<>();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
-            for (int column = 0; column < columns; column++) {
+            for (int column = 0; column < widths.length; column++) {
                 String cell = row.get(column);
-                line.append(column == 0 ? "" : COLUMN_GAP)
-                        .append(cell)
-                        .append(" ".repeat(widths[column] - TextWidth.of(cell)));
+                line.append(cell)
+                        .append(" ".repeat(widths[column] - widthOf(cell)))
+                        .append(COLUMN_GAP);
             }
-            lines.add(line.toString().stripTrailing());
+            // Spaces at the end of the last cell belong to it.
+            String last = row.get(widths.length);
+            while (last.isEmpty() && !line.isEmpty() && line.charAt(line.length() - 1) == ' ') {
+                line.setLength(line.length() - 1);
+            }
+            lines.add(line.append(last).toString());
         }
         return lines;
+    }
+
+    private static int widthOf(String cell) {
+        return TextWidth.of(PrintableText.of(cell));
     }
 }

@@ -66,14 +66,14 @@ public final class SagaCommand {
                 new JsonObject()
                         .with("sagas", sagas.stream().map(SagaJson::listed).toList())
                         .with("more", more),
-                lines(sagas));
+                lines(sagas, output));
         if (more && !output.isJson()) {
             output.note("there are more sagas; --limit shows more of them");
         }
     }
 
     /** Ids are never shortened, since users need them for `saga show`. The errors get the rest of the line. */
-    private static List<String> lines(List<SagaInfo> sagas) {
+    private static List<String> lines(List<SagaInfo> sagas, Output output) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEAD);
         for (SagaInfo saga : sagas) {
@@ -84,7 +84,7 @@ public final class SagaCommand {
                     ago(saga.started()),
                     saga.error().or(saga::reason).orElse("")));
         }
-        return Output.table(rows, SHORTEST_ERROR);
+        return output.fittedTable(rows, SHORTEST_ERROR);
     }
 
     private static String ago(Instant time) {

@@ -101,6 +101,7 @@ public final class ServiceCommand {
         @Override
         public Integer call() throws InterruptedException {
             CompletableFuture<Void> ended = new CompletableFuture<>();
+            output.stopWatchBy(() -> ended.complete(null));
             Terminal terminal = Terminal.ofThisProcess();
             if (terminal.isInteractive() && !output.isJson() && afterIndex == null) {
                 live = new LiveServices(terminal, ended);

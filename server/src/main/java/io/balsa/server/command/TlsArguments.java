@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** The options for connections by TLS. */
 public final class TlsArguments {
     @Option(
-            names = "--tls-authority",
+            names = {"--tls-authority", "--tls-ca"},
             paramLabel = "FILE",
             description =
                     "Connects by TLS, and trusts nodes whose certificate this authority has signed (PEM). Default: "

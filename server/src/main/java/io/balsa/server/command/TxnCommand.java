@@ -4,7 +4,6 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.json.JsonFields;
 import io.balsa.server.json.JsonReader;
-import io.balsa.server.json.KeyJson;
 import io.balsa.server.json.TransactionRequest;
 import io.balsa.server.json.WordReader;
 import io.balsa.statemachine.transaction.ActionResult;
@@ -46,7 +45,7 @@ public final class TxnCommand extends ClusterCommand {
             paramLabel = "WORDS",
             arity = "1..*",
             description =
-                    "The transaction. - reads it from standard input: the same words, those with spaces in quotes as in JSON; or "
+                    "The transaction. - reads it from standard input: the same words, those with spaces in 'single quotes' or in double quotes as in JSON; or "
                             + "the JSON object of the HTTP API.")
     private List<String> words;
 
@@ -82,17 +81,17 @@ public final class TxnCommand extends ClusterCommand {
         }
     }
 
-    private static List<String> lines(TransactionResult result) {
+    private List<String> lines(TransactionResult result) {
         List<List<String>> rows = new ArrayList<>();
         result.results().forEach(each -> rows.add(row(each)));
         List<String> lines = new ArrayList<>(List.of("revision " + result.revision()));
         if (!rows.isEmpty()) {
-            lines.addAll(Output.table(rows, SHORTEST_RESULT));
+            lines.addAll(output.fittedTable(rows, SHORTEST_RESULT));
         }
         return lines;
     }
 
-    private static List<String> row(ActionResult result) {
+    private List<String> row(ActionResult result) {
         if (result instanceof ActionResult.Written written) {
             return List.of(written.key(), "written");
         } else if (result instanceof ActionResult.Deleted deleted) {
@@ -100,9 +99,7 @@ public final class TxnCommand extends ClusterCommand {
         } else if (result instanceof ActionResult.Found found) {
             return List.of(
                     found.key(),
-                    found.value()
-                            .map(value -> KeyJson.textOf(value.value()).orElse(KvCommand.NOT_TEXT))
-                            .orElse("has no value"));
+                    found.value().map(value -> output.cell(value.value())).orElse("has no value"));
         } else if (result instanceof ActionResult.Counted counted) {
             return List.of(counted.counter().name(), Long.toString(counted.after()));
         } else if (result instanceof ActionResult.Released released) {

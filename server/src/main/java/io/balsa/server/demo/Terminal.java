@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,6 +21,8 @@ public final class Terminal {
     private static final int MIN_WIDTH = 20;
     private static final int MIN_HEIGHT = 5;
     private static final long PLAIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Map<Integer, Boolean> TERMINALS = new ConcurrentHashMap<>();
 
     private record Size(int rows, int columns) {
         static final Size USUAL = new Size(DEFAULT_HEIGHT, DEFAULT_WIDTH);
@@ -53,6 +59,22 @@ public final class Terminal {
 
     /** Whether a file descriptor of this process, such as 0 for standard input, is a terminal. */
     public static boolean isTerminal(int descriptor) {
+        return TERMINALS.computeIfAbsent(descriptor, Terminal::findOut);
+    }
+
+    private static boolean findOut(int descriptor) {
+        try {
+            // On Linux the name decides the usual cases. A shell would add a tenth to the time of a short command.
+            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
+                    .toString();
+            if (target.startsWith("/dev/pts/")) {
+                return true;
+            } else if (!target.startsWith("/dev/") || target.equals("/dev/null")) {
+                return false;
+            }
+        } catch (IOException notLinux) {
+            // The shell knows.
+        }
         return succeeds("test -t " + descriptor);
     }
 

@@ -7,10 +7,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits a text into words. A word in quotes is a string of JSON, so it may have spaces and line breaks. */
+/**
+ * Splits a text into words, so that the arguments of a command line keep their meaning when they are pasted into a file. A word in single quotes is
+ * taken literally. A word in double quotes is a string of JSON. A backslash at the end of a line continues the line. Within other words, quotes
+ * are ordinary characters, as in {@code {"a":1}}.
+ */
 public final class WordReader {
-    private static final Pattern WORD =
-            Pattern.compile("\\s*+(\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"(?!\\S)|[^\\s\"]\\S*+)");
+    private static final Pattern SPACE = Pattern.compile("(?:\\s|\\\\\\r?\\n)*+");
+    private static final Pattern WORD = Pattern.compile("(?:\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"|'[^']*+'"
+            + "|(?![\"'])(?:[^\\s\\\\]|\\\\(?!\\r?\\n))++)(?=\\s|\\\\\\r?\\n\\s|\\z)");
 
     private WordReader() {}
 
@@ -25,22 +30,30 @@ public final class WordReader {
      * @throws IllegalArgumentException with a message for the user, if the text is no UTF-8, or a quote is missing
      */
     public static List<String> read(byte[] utf8) {
-        String text = text(utf8).stripTrailing();
+        String text = text(utf8);
         List<String> words = new ArrayList<>();
+        Matcher space = SPACE.matcher(text);
         Matcher word = WORD.matcher(text);
-        int end = 0;
-        while (end < text.length()) {
-            word.region(end, text.length());
-            if (!word.lookingAt()) {
+        int start = 0;
+        while (space.region(start, text.length()).lookingAt() && space.end() < text.length()) {
+            if (!word.region(space.end(), text.length()).lookingAt()) {
                 throw new IllegalArgumentException(
-                        "line " + text.substring(0, end).lines().count()
-                                + ": a quote begins or ends in the middle of a word, or one is missing");
+                        "line " + text.substring(0, space.end() + 1).lines().count()
+                                + ": a quote is missing, or a quote or a line ends in the middle of a word; write a word that has"
+                                + " quotes as a string of JSON, such as \"it's\"");
             }
-            String found = word.group(1);
-            words.add(found.startsWith("\"") ? (String) JsonReader.read(found) : found);
-            end = word.end();
+            words.add(unquoted(word.group()));
+            start = word.end();
         }
         return words;
+    }
+
+    private static String unquoted(String word) {
+        return switch (word.charAt(0)) {
+            case '"' -> (String) JsonReader.read(word);
+            case '\'' -> word.substring(1, word.length() - 1);
+            default -> word;
+        };
     }
 
     private static String text(byte[] utf8) {

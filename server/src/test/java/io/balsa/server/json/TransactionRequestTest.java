@@ -105,6 +105,21 @@ class TransactionRequestTest {
         assertThatIllegalArgumentException().isThrownBy(() -> words("then put a \"b\"c"));
     }
 
+    @Test
+    void wordsThatWerePastedFromAShellKeepTheirMeaning() {
+        String large = "x\\y".repeat(300_000);
+        String text =
+                "then put 'a b' '{\"c\":\"\\n\"}' \\\n  put '' it's \\\r\nput {\"d\":1} 'e\nf'\\\n " + large + " \\\n";
+        assertThat(WordReader.read(text.getBytes(StandardCharsets.UTF_8)))
+                .containsExactly(
+                        "then", "put", "a b", "{\"c\":\"\\n\"}", "put", "", "it's", "put", "{\"d\":1}", "e\nf", large);
+        for (String wrong : List.of("'b", "'b'c", "'it'\\''s'", "b\\\nc")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> words("then put a\n" + wrong))
+                    .withMessageStartingWith("line 2: a quote");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

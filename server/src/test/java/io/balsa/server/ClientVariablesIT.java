@@ -1,4 +1,4 @@
-package io.balsa.server.direct;
+package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A plain command line may still get TLS or a user from its environment. The small client knows neither. */
-class DirectGetIT {
+/** A command line without options may still get TLS or a user from its environment. */
+class ClientVariablesIT {
     @TempDir
     private Path directory;
 

@@ -89,7 +89,9 @@ public enum Fault {
     /** In a cluster of its own, clients write and read more large values than the servers have memory for. */
     FULL_STATE,
     /** In a cluster of its own, a server runs an older version: before an upgrade, or by mistake after it. */
-    OLDER_VERSION;
+    OLDER_VERSION,
+    /** Clients reach the cluster through a load balancer, and the leader's own address only now and then. Their node forwards. */
+    ONE_REACHABLE_NODE;
 
     /** The name on the command line, such as {@code one-way-cut}. */
     public String spelling() {

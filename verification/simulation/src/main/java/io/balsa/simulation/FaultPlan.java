@@ -57,6 +57,8 @@ record FaultPlan(
     /** The faults that need clusters of their own. One seed in so many, among those with all faults, ends with each. */
     private static final Map<Fault, Integer> SEEDS_PER_SCENARIO =
             new EnumMap<>(Map.of(Fault.STRANDED_CHANGE, 8, Fault.FULL_STATE, 64, Fault.OLDER_VERSION, 32));
+    /** One seed in this number, among those with all faults, has its clients behind a load balancer. */
+    private static final int SEEDS_PER_BALANCER = 6;
     /** At this rate, one message carries a whole snapshot. */
     private static final long FAST_SNAPSHOTS = 64L << 20;
 
@@ -74,7 +76,9 @@ record FaultPlan(
         int percent = random.nextInt(20, 90);
         for (Fault fault : options.faults()) {
             // These need no draw here, so that the other faults keep their course.
-            boolean isDrawnLast = fault == Fault.EDITED_LIST || SEEDS_PER_SCENARIO.containsKey(fault);
+            boolean isDrawnLast = fault == Fault.EDITED_LIST
+                    || fault == Fault.ONE_REACHABLE_NODE
+                    || SEEDS_PER_SCENARIO.containsKey(fault);
             if (fault == Fault.RESTORED_CLUSTER || (!isDrawnLast && random.nextInt(100) < percent)) {
                 kinds.add(fault);
             }
@@ -115,6 +119,10 @@ record FaultPlan(
                 kinds.add(fault);
             }
         });
+        if (options.faults().contains(Fault.ONE_REACHABLE_NODE)
+                && (areChosen ? random.nextInt(100) < percent : random.nextInt(SEEDS_PER_BALANCER) == 0)) {
+            kinds.add(Fault.ONE_REACHABLE_NODE);
+        }
         return plan;
     }
 

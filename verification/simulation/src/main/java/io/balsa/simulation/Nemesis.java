@@ -174,6 +174,7 @@ final class Nemesis {
                             RESTORED_CLUSTER,
                             STRANDED_CHANGE,
                             FULL_STATE,
+                            ONE_REACHABLE_NODE,
                             OLDER_VERSION -> false;
                 };
         if (struck) {

@@ -178,10 +178,17 @@ final class SimulatedClient implements ClientProcess {
 
     @Override
     public RaftClient connect() {
+        Optional<SimulatedBalancer> balancer = cluster.get().plan().kinds().contains(Fault.ONE_REACHABLE_NODE)
+                ? Optional.of(new SimulatedBalancer(cluster, name, this::isGone))
+                : Optional.empty();
         return RaftClient.builder()
                 .name(name)
-                .addresses(cluster.get().clientAddresses())
-                .connector(Link::new)
+                .addresses(
+                        balancer.isPresent()
+                                ? List.of(SimulatedBalancer.ADDRESS)
+                                : cluster.get().clientAddresses())
+                .connector(address -> balancer.<RaftService>map(there -> request -> submit(there, address, request))
+                        .orElseGet(() -> new Link(address)))
                 .executor(Runnable::run)
                 .attemptTimeout(Duration.ofMillis(700))
                 .seed(random.nextLong())
@@ -192,6 +199,31 @@ final class SimulatedClient implements ClientProcess {
     @Override
     public SessionRuntime sessionRuntime() {
         return new VirtualThreads();
+    }
+
+    /** Sends a request of a client behind a load balancer. */
+    private CompletableFuture<ClientResponse> submit(
+            SimulatedBalancer balancer, String address, ClientRequest request) {
+        Optional<Exchange> exchange;
+        if (address.equals(SimulatedBalancer.ADDRESS)) {
+            exchange = balancer.connection().map(connection -> new Exchange(request, connection.node(), connection));
+        } else if (balancer.hints() == SimulatedBalancer.Hints.DROPPED) {
+            CompletableFuture<ClientResponse> late = new CompletableFuture<>();
+            schedule(
+                    CONNECTION_TIMEOUT_NANOS / 2, () -> late.complete(new ClientResponse.Unavailable("no connection")));
+            return late;
+        } else {
+            exchange = cluster.get().nodes().stream()
+                    .filter(node -> balancer.hints() == SimulatedBalancer.Hints.REACHABLE
+                            && !node.isDown()
+                            && node.clientAddress().equals(address))
+                    .findFirst()
+                    .map(node -> new Exchange(request, node, balancer.directTo(node)));
+        }
+        exchange.ifPresent(Exchange::begin);
+        return exchange.map(begun -> begun.answer)
+                .orElseGet(
+                        () -> CompletableFuture.completedFuture(new ClientResponse.Unavailable("connection refused")));
     }
 
     /** The connection to one server. */
@@ -229,7 +261,7 @@ final class SimulatedClient implements ClientProcess {
         }
 
         private CompletableFuture<ClientResponse> submit(ClientRequest request, SimulatedNode node) {
-            Exchange exchange = new Exchange(request, node);
+            Exchange exchange = new Exchange(request, node, node::submit);
             exchange.begin();
             return exchange.answer;
         }
@@ -241,9 +273,12 @@ final class SimulatedClient implements ClientProcess {
         private final AnswerOrder<ClientResponse> order = new AnswerOrder<>(this::arrived);
         private final ClientRequest request;
         private final SimulatedNode node;
+        private final RaftService server;
         private Alarm givesUp;
 
-        Exchange(ClientRequest request, SimulatedNode node) {
+        /** @param server gets the request on the node */
+        Exchange(ClientRequest request, SimulatedNode node, RaftService server) {
+            this.server = server;
             this.request = request;
             this.node = node;
         }
@@ -253,7 +288,7 @@ final class SimulatedClient implements ClientProcess {
             awaitAnswer();
             cluster.get().network().sendRequest(endpoint, node.index(), () -> {
                 CompletableFuture<?> unused =
-                        node.submit(watched(ClientFrames.request(bytes))).thenAccept(this::reply);
+                        server.submit(watched(ClientFrames.request(bytes))).thenAccept(this::reply);
             });
         }
 

@@ -5,7 +5,9 @@ import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.SnapshotDamagedException;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -338,6 +341,20 @@ final class SimulatedNode {
         return answer;
     }
 
+    Cluster cluster() {
+        return cluster;
+    }
+
+    /** The leader that the running process knows. */
+    Optional<LeaderHint> leader() {
+        return running.flatMap(process -> process.node.leader());
+    }
+
+    /** Runs tasks on a network thread of the current process: after its pauses, and never after its end. */
+    Optional<Executor> process() {
+        return running.map(process -> process.network);
+    }
+
     private void whenAwake(Incarnation process, Runnable action) {
         if (process.gone) {
             return;
@@ -369,8 +386,22 @@ final class SimulatedNode {
         return id.value();
     }
 
+    /** What the servers tell each other about themselves. */
+    private final class Announced implements PeerDirectory {
+        @Override
+        public String clientAddressOf(NodeId peer) {
+            return cluster.node(peer).clientAddress();
+        }
+
+        @Override
+        public long bootIdOf(NodeId server) {
+            return cluster.plan().kinds().contains(Fault.ONE_REACHABLE_NODE) ? cluster.node(server).index + 1 : 0;
+        }
+    }
+
     /** One process, from its start to its end. */
     private final class Incarnation implements VirtualDuty.Host, SimulatedDisk.Faults {
+        private final Executor network = action -> whenAwake(this, action);
         private final String name;
         private final WatchedMachine machine;
         private SimulatedTransport transport;
@@ -412,7 +443,7 @@ final class SimulatedNode {
                     .stateMachine(machine)
                     .clock(clock)
                     .clientAddress(clientAddress())
-                    .peerDirectory(peer -> cluster.node(peer).clientAddress())
+                    .peerDirectory(new Announced())
                     .becomeNewDisk(() -> world.after(MICRO, SimulatedNode.this::comeBack))
                     .options(cluster.raftOptions(random.nextLong(), electionTimeout))
                     .daemon(true)

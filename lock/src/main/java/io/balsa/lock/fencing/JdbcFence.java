@@ -16,12 +16,12 @@ import java.util.Objects;
  * holder's starts its work, or is refused. One lease can have many transactions, because equal tokens are accepted. Also guard a
  * transaction that only reads, if you act on the result. After its commit, no older holder can change the data.
  *
- * <p>Create the table once, by {@link #createTable} or this statement (Oracle: {@code NUMBER(19)} for {@code BIGINT}):
+ * <p>Create the table once, by {@link #createTable} or this statement:
  *
  * <pre>CREATE TABLE balsa_fence (resource_name VARCHAR(512) NOT NULL PRIMARY KEY, newest_token BIGINT NOT NULL)</pre>
  *
  * <p>SQL Server needs {@code NVARCHAR(512) NOT NULL PRIMARY KEY NONCLUSTERED}. In its {@code VARCHAR}, names with characters beyond the
- * code page would share a fence.
+ * code page would share a fence. Oracle needs {@code VARCHAR2(512 CHAR)} and {@code NUMBER(19)}.
  *
  * <p>Works with any database with standard SQL, transactions with row or table locks, and savepoints. The isolation must be READ
  * COMMITTED or stricter. At stricter levels, some databases fail concurrent transactions with SQL state 40001 or their own error.
@@ -38,6 +38,7 @@ public final class JdbcFence {
 
     private static final String KEY_COLUMN = "resource_name";
     private static final String TOKEN_COLUMN = "newest_token";
+    private static final String ORACLE = "Oracle";
 
     /** SQL's class of states for integrity constraints, of which a duplicate key is one. */
     private static final String CONSTRAINT_VIOLATION = "23";
@@ -85,11 +86,18 @@ public final class JdbcFence {
 
     /** The statement that creates the table in a database with this name. */
     String definition(String product) {
-        boolean isSqlServer = product.equals("Microsoft SQL Server");
-        // A clustered key has at most 900 bytes there, and each of these characters takes two.
-        return "CREATE TABLE " + row.table() + " (" + KEY_COLUMN + (isSqlServer ? " NVARCHAR(" : " VARCHAR(")
-                + MAX_RESOURCE_LENGTH + ") NOT NULL PRIMARY KEY" + (isSqlServer ? " NONCLUSTERED" : "") + ", "
-                + TOKEN_COLUMN + " BIGINT NOT NULL)";
+        String key =
+                switch (product) {
+                    // A clustered key has at most 900 bytes there, and each of these characters takes two.
+                    case "Microsoft SQL Server" ->
+                        "NVARCHAR(" + MAX_RESOURCE_LENGTH + ") NOT NULL PRIMARY KEY NONCLUSTERED";
+                    // Without CHAR, the length is in bytes.
+                    case ORACLE -> "VARCHAR2(" + MAX_RESOURCE_LENGTH + " CHAR) NOT NULL PRIMARY KEY";
+                    default -> "VARCHAR(" + MAX_RESOURCE_LENGTH + ") NOT NULL PRIMARY KEY";
+                };
+        String token = product.equals(ORACLE) ? "NUMBER(19)" : "BIGINT";
+        return "CREATE TABLE " + row.table() + " (" + KEY_COLUMN + " " + key + ", " + TOKEN_COLUMN + " " + token
+                + " NOT NULL)";
     }
 
     /** Queries the table itself, because databases store the case of names in the catalogue in different ways. */

@@ -209,6 +209,7 @@ class FencingExampleTest {
         assertThat(document)
                 .contains(
                         JdbcFence.inTable("balsa_fence").definition("PostgreSQL"),
+                        JdbcFence.inTable("balsa_fence").definition("Oracle"),
                         JdbcFence.inTable("balsa_fence").definition("Microsoft SQL Server"));
     }
 
@@ -223,6 +224,21 @@ class FencingExampleTest {
             JdbcFence.inTable("balsa_fence").guard(likeSqlServer, "заказ", 1);
             assertThat(TestDatabase.value(likeSqlServer, "SELECT resource_name FROM balsa_fence"))
                     .isEqualTo("заказ");
+        }
+    }
+
+    /** H2 accepts BIGINT in every mode, so the statement itself is checked too. */
+    @Test
+    void theTableForOracleHasItsTypesAndKeepsTheLargestToken() throws SQLException {
+        JdbcFence fence = JdbcFence.inTable("balsa_fence");
+        assertThat(fence.definition("Oracle")).contains("VARCHAR2(512 CHAR)").doesNotContain("BIGINT");
+        try (Connection likeOracle = DriverManager.getConnection("jdbc:h2:mem:;MODE=Oracle")) {
+            TestDatabase.execute(likeOracle, fence.definition("Oracle"));
+            likeOracle.setAutoCommit(false);
+            String name = "я".repeat(JdbcFence.MAX_RESOURCE_LENGTH);
+            fence.guard(likeOracle, name, Long.MAX_VALUE);
+            assertThatThrownBy(() -> fence.guard(likeOracle, name, Long.MAX_VALUE - 1))
+                    .isInstanceOf(StaleTokenException.class);
         }
     }
 }

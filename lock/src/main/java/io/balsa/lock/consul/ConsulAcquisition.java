@@ -201,6 +201,10 @@ final class ConsulAcquisition {
         return new Outcome.Done();
     }
 
+    private synchronized Optional<String> session() {
+        return session;
+    }
+
     /** One attempt. Its requests run one after the other on one thread. */
     private final class Attempt {
         private Optional<Holding> holding = Optional.empty();
@@ -216,7 +220,8 @@ final class ConsulAcquisition {
             try {
                 // A read is cheap. Opening a session and a refused lock request are writes in the whole cluster.
                 ConsulRequests.KeyState state = requests.read(key);
-                if (state.session().isPresent()) {
+                // Its own session holds the key if a request was applied whose second copy the agent has rejected.
+                if (state.session().isPresent() && !state.session().equals(session())) {
                     return new Outcome.Held(state.index());
                 }
                 sentNanos = SystemClock.INSTANCE.nanoTime();
@@ -241,16 +246,15 @@ final class ConsulAcquisition {
             } catch (RuntimeException e) {
                 failure = Optional.of(ConsulFailures.ofChange(what, e));
                 mayHold = !ConsulFailures.isWithoutEffect(e);
-                return mayHold || ConsulFailures.isRefusal(e) ? new Outcome.Done() : new Outcome.Later();
+                // A wait outlasts a restart of the agent, with another session if this one is in doubt.
+                boolean isFinal = ConsulFailures.isRefusal(e) || (mayHold && !ConsulFailures.isUnreachable(e));
+                return isFinal ? new Outcome.Done() : new Outcome.Later();
             }
         }
 
         /** Opens or renews the session, so that its TTL starts now. */
         private String freshSession() {
-            Optional<String> before;
-            synchronized (ConsulAcquisition.this) {
-                before = session;
-            }
+            Optional<String> before = session();
             if (before.isPresent() && requests.renewSession(before.get())) {
                 return before.get();
             }

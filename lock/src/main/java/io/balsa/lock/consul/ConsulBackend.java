@@ -48,13 +48,13 @@ final class ConsulBackend implements LockBackend {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * @param sessions opens sessions; if empty, the client does
+     * @param direct empty for a client of the application
      * @param shortestTtl the shortest TTL that the servers accept
      * @param onClose closes the client if it belongs to these locks
      */
     ConsulBackend(
             Consul client,
-            Optional<TtlSessions> sessions,
+            Optional<DirectRequests> direct,
             ConsulLockOptions options,
             Duration shortestTtl,
             Runnable onClose) {
@@ -62,7 +62,7 @@ final class ConsulBackend implements LockBackend {
         this.shortestTtl = shortestTtl;
         this.onClose = onClose;
         keys = new ConsulKeys(options.prefix());
-        requests = new ConsulRequests(client, sessions, options);
+        requests = new ConsulRequests(client, direct, options);
         int half = (options.requests() + 1) / 2;
         acquiring = new ConsulThreads("balsa-lock-consul-acquire", options.requests());
         keeping = new ConsulThreads("balsa-lock-consul-keep", half);
@@ -138,7 +138,7 @@ final class ConsulBackend implements LockBackend {
         String key = keys.of(holding.key());
         return ask("lock '" + holding.key() + "' could not be released", keeping, () -> {
             try {
-                boolean held = requests.unlock(key, holding.id());
+                boolean held = requests.release(key, holding.id());
                 cleaner.destroy(holding.id(), holding.ttl());
                 return held;
             } catch (RuntimeException e) {

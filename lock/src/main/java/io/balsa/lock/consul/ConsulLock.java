@@ -116,7 +116,7 @@ public final class ConsulLock {
                 .build();
         return LeasingLock.over(
                 new ConsulBackend(
-                        client, Optional.of(new TtlSessions(http, url)), options, shortestTtl, client::destroy),
+                        client, Optional.of(new DirectRequests(http, url)), options, shortestTtl, client::destroy),
                 leases);
     }
 }

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.kiwiproject.consul.Consul;
 import org.kiwiproject.consul.ConsulException;
@@ -45,7 +47,7 @@ final class ConsulRequests {
     private static final String SESSIONS = "session:write for the agent's node";
 
     private final Consul client;
-    private final Optional<TtlSessions> sessions;
+    private final Optional<DirectRequests> direct;
     private final ConsulLockOptions options;
 
     /**
@@ -74,10 +76,10 @@ final class ConsulRequests {
         }
     }
 
-    /** @param sessions opens sessions; if empty, the client does, with a health check of the agent's node */
-    ConsulRequests(Consul client, Optional<TtlSessions> sessions, ConsulLockOptions options) {
+    /** @param direct empty for a client of the application, whose sessions have a health check of the agent's node */
+    ConsulRequests(Consul client, Optional<DirectRequests> direct, ConsulLockOptions options) {
         this.client = client;
-        this.sessions = sessions;
+        this.direct = direct;
         this.options = options;
     }
 
@@ -86,8 +88,8 @@ final class ConsulRequests {
         String lockDelay = options.lockDelay().toMillis() + "ms";
         return MissingPermissionException.named(
                 SESSIONS,
-                () -> sessions.isPresent()
-                        ? sessions.get().open(options.owner(), millis(ttl), lockDelay, DELETE)
+                () -> direct.isPresent()
+                        ? direct.get().open(options.owner(), millis(ttl), lockDelay, DELETE)
                         : client.sessionClient()
                                 .createSession(ImmutableSession.builder()
                                         .name(options.owner())
@@ -135,29 +137,52 @@ final class ConsulRequests {
      * @throws ConflictException if the session did not get it
      */
     long lock(String key, String session) {
+        Operation lock = Operation.builder(Verb.LOCK)
+                .key(key)
+                .value(options.owner())
+                .session(session)
+                .build();
         TxResponse answer = transact(
-                key,
-                Operation.builder(Verb.LOCK)
-                        .key(key)
-                        .value(options.owner())
-                        .session(session)
-                        .build());
+                key, () -> client.keyValueClient().performTransaction(lock).getResponse());
         return answer.results().get(0).values().iterator().next().getModifyIndex();
     }
 
     /**
+     * Like {@link #unlock}, for a caller that needs to know whether the lock was lost before. OkHttp sends a request again if its connection breaks,
+     * and the second copy finds the key gone that the first one has deleted.
+     */
+    boolean release(String key, String session) {
+        if (direct.isEmpty()) {
+            // The application's client does not tell how often it has sent a request.
+            boolean wasHeld = readCertainly(key).session().equals(Optional.of(session));
+            return unlock(key, session) || wasHeld;
+        }
+        AtomicInteger copies = new AtomicInteger();
+        // A session that is alive has lost its key only to this request, or to an operator.
+        return isUnlocked(key, () -> direct.get().unlock(key, session, copies::incrementAndGet))
+                || (copies.get() > 1 && renewSession(session));
+    }
+
+    /**
      * Releases a key. Does not end the session for that, because that would start a lock delay.
-     * @return whether the session had the key
+     * @return whether the session had the key when the last copy of the request arrived
      */
     boolean unlock(String key, String session) {
+        return isUnlocked(key, () -> client.keyValueClient()
+                .performTransaction(
+                        Operation.builder(Verb.CHECK_SESSION)
+                                .key(key)
+                                .session(session)
+                                .build(),
+                        Operation.builder(Verb.DELETE).key(key).build()));
+    }
+
+    private static boolean isUnlocked(String key, Runnable request) {
         try {
-            transact(
-                    key,
-                    Operation.builder(Verb.CHECK_SESSION)
-                            .key(key)
-                            .session(session)
-                            .build(),
-                    Operation.builder(Verb.DELETE).key(key).build());
+            transact(key, () -> {
+                request.run();
+                return null;
+            });
             return true;
         } catch (ConflictException e) {
             if (e.says("check session") || e.says("session check")) {
@@ -167,12 +192,10 @@ final class ConsulRequests {
         }
     }
 
-    private TxResponse transact(String key, Operation... operations) {
+    private static <T> T transact(String key, Supplier<T> request) {
         String permission = "key:write for '" + key + "'";
         try {
-            return MissingPermissionException.named(
-                    permission,
-                    () -> client.keyValueClient().performTransaction(operations).getResponse());
+            return MissingPermissionException.named(permission, request);
         } catch (ConsulException e) {
             if (ConsulFailures.status(e) != CONFLICT) {
                 throw e;

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.backends.consul.BreakingProxy;
+import io.balsa.backends.consul.BreakingProxy.Then;
 import io.balsa.backends.consul.ConsulServer;
 import io.balsa.lock.Capability;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kiwiproject.consul.Consul;
 import org.kiwiproject.consul.model.kv.Value;
 
@@ -286,6 +291,67 @@ class ConsulLockTest {
         locks.close();
         assertThat(operator.isDestroyed()).isFalse();
         assertThat(operator.keyValueClient().getValue(key(name(test)))).isEmpty();
+    }
+
+    private interface BehindProxy {
+        void run(BreakingProxy proxy, DistributedLock locks);
+    }
+
+    private static void behindProxy(boolean isClientOfApplication, BehindProxy test) throws IOException {
+        try (BreakingProxy proxy = new BreakingProxy(server)) {
+            Consul client =
+                    Consul.builder().withUrl(proxy.address()).withPing(false).build();
+            // Short, since closing waits so long for an agent that is gone.
+            ConsulLockOptions options = ConsulLockOptions.defaults().withRequestTimeout(Duration.ofSeconds(5));
+            try (DistributedLock locks = isClientOfApplication
+                    ? ConsulLock.on(client, options, LockOptions.defaults())
+                    : ConsulLock.connect(proxy.address(), options, LockOptions.defaults())) {
+                test.run(proxy, locks);
+            } finally {
+                client.destroy();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReleaseThatIsSentTwiceIsNoLostLock(boolean isClientOfApplication) throws IOException {
+        String name = "released-twice-" + isClientOfApplication;
+        behindProxy(isClientOfApplication, (proxy, locks) -> {
+            LockLease deleted = locks.acquire(name, TTL);
+            operator.keyValueClient().deleteKey(key(name));
+            assertThat(deleted.release()).isFalse();
+
+            LockLease lease = locks.acquire(name, TTL);
+            proxy.breakAfter("check-session", Then.SERVE);
+            assertThat(lease.release()).isTrue();
+            assertThat(proxy.hasBroken()).isTrue();
+            assertThat(locks.isLocked(name)).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeWhoseSecondCopyFindsNoAgentHasAnUnknownOutcome(boolean isClientOfApplication) throws IOException {
+        String name = "agent-gone-" + isClientOfApplication;
+        behindProxy(isClientOfApplication, (proxy, locks) -> {
+            proxy.breakAfter("\"lock\"", Then.REFUSE_CONNECTIONS);
+
+            assertThatThrownBy(() -> locks.tryAcquire(name, TTL)).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(open().isLocked(name)).isTrue();
+        });
+    }
+
+    @Test
+    void aWaiterDoesNotWaitForItsOwnSession(TestInfo test) throws IOException {
+        behindProxy(false, (proxy, locks) -> {
+            proxy.breakAfter("\"lock\"", Then.REJECT_ONE_REQUEST);
+
+            // The session outlives the wait.
+            assertThat(locks.tryAcquire(name(test), Duration.ofHours(1), Duration.ofSeconds(20)))
+                    .isPresent();
+            assertThat(proxy.hasBroken()).isTrue();
+        });
     }
 
     /** Without ACLs: with them, Consul may answer "ACL not found" just after a restart, which ends a wait. */

@@ -9,6 +9,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -55,7 +56,18 @@ public final class ConsulFailures {
         return status == 0 ? hasNotArrived(failure) : status < SERVER_ERROR;
     }
 
+    /** OkHttp sends a request again if its connection breaks, and attaches the earlier failures to the last one as suppressed exceptions. */
     private static boolean hasNotArrived(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (!Arrays.stream(cause.getSuppressed()).allMatch(ConsulFailures::isUnreachable)) {
+                return false;
+            }
+        }
+        return isUnreachable(failure);
+    }
+
+    /** Whether the last copy of a request did not reach an agent. An earlier one may have. */
+    public static boolean isUnreachable(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectException
                     || cause instanceof NoRouteToHostException
@@ -73,7 +85,9 @@ public final class ConsulFailures {
      * @param what the failed operation, such as "lock 'x' could not be renewed"
      */
     public static RequestException ofChange(String what, Throwable failure) {
-        return isWithoutEffect(failure) || Futures.unwrap(failure) instanceof RequestException
+        // An agent answers 429 to a new connection, such as the one for the second copy of a request.
+        return (isWithoutEffect(failure) && status(failure) != TOO_MANY_REQUESTS)
+                        || Futures.unwrap(failure) instanceof RequestException
                 ? withoutEffect(what, failure)
                 : caused(new OutcomeUnknownException(what + " for certain: " + reason(failure)), failure);
     }

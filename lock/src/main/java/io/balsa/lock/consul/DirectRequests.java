@@ -1,6 +1,7 @@
 package io.balsa.lock.consul;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,13 +13,13 @@ import okhttp3.Response;
 import org.kiwiproject.consul.ConsulException;
 
 /**
- * Opens sessions without health checks, which end only by their TTL. By default, Consul also ends a session when the agent's node
- * is unhealthy. An empty list of checks prevents that, but Consul's client can't send empty lists. So this request is sent
- * without the client.
+ * The requests that Consul's client can't send, for locks with their own HTTP client. It can't send an empty list of health checks, and it hides
+ * when OkHttp sends a request again. Methods block up to the timeouts of the HTTP client.
  *
  * <p>Thread-safe.
  */
-final class TtlSessions {
+final class DirectRequests {
+    private static final int OK = 200;
     private static final MediaType JSON = MediaType.get("application/json");
     private static final Pattern ID = Pattern.compile("\"ID\"\\s*:\\s*\"([^\"]+)\"");
 
@@ -47,33 +48,63 @@ final class TtlSessions {
     }
 
     /** @param address the URL of an agent */
-    TtlSessions(OkHttpClient http, String address) {
-        this.http = http;
-        url = (address.endsWith("/") ? address : address + "/") + "v1/session/create";
+    DirectRequests(OkHttpClient http, String address) {
+        // Unlike other interceptors, those of the network see each attempt.
+        this.http = http.newBuilder()
+                .addNetworkInterceptor(chain -> {
+                    chain.request().tag(Runnable.class).run();
+                    return chain.proceed(chain.request());
+                })
+                .build();
+        url = (address.endsWith("/") ? address : address + "/") + "v1/";
     }
 
     /**
-     * Opens a session. Blocks up to the timeouts of the client.
+     * Opens a session that ends only by its TTL. By default, Consul also ends a session when the agent's node is unhealthy.
+     *
      * @return the id of the session
      */
     String open(String name, String ttl, String lockDelay, String behavior) {
         String body = "{\"Name\":" + quoted(name) + ",\"TTL\":" + quoted(ttl) + ",\"LockDelay\":" + quoted(lockDelay)
                 + ",\"Behavior\":" + quoted(behavior) + ",\"Checks\":[]}";
+        String answer = put("session/create", body, () -> {});
+        Matcher id = ID.matcher(answer);
+        if (!id.find()) {
+            throw new AnsweredException("Consul at [" + url + "] answered without a session: " + answer, OK);
+        }
+        return id.group(1);
+    }
+
+    /**
+     * Deletes a key if a session holds it.
+     *
+     * @param onSend called each time that the request is written to a connection
+     */
+    void unlock(String key, String session, Runnable onSend) {
+        put(
+                "txn",
+                "[{\"KV\":{\"Verb\":\"check-session\",\"Key\":" + quoted(key) + ",\"Session\":" + quoted(session)
+                        + "}},{\"KV\":{\"Verb\":\"delete\",\"Key\":" + quoted(key) + "}}]",
+                onSend);
+    }
+
+    private String put(String path, String json, Runnable onSend) {
+        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
         Request request = new Request.Builder()
-                .url(url)
-                .put(RequestBody.create(body, JSON))
+                .url(url + path)
+                .put(RequestBody.create(bytes, JSON))
+                .tag(Runnable.class, onSend)
                 .build();
         try (Response response = http.newCall(request).execute()) {
             String answer = response.body().string();
-            Matcher id = ID.matcher(answer);
-            if (response.isSuccessful() && id.find()) {
-                return id.group(1);
+            if (response.isSuccessful()) {
+                return answer;
             }
             throw new AnsweredException(
-                    "Consul request to [" + url + "] failed with status [" + response.code() + "]: " + answer,
+                    "Consul request to [" + url + path + "] failed with status [" + response.code() + "]: " + answer,
                     response.code());
         } catch (IOException e) {
-            throw new ConsulException("Consul request to [" + url + "] failed due to IOException", e);
+            throw new ConsulException("Consul request to [" + url + path + "] failed due to IOException", e);
         }
     }
 

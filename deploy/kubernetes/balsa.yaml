@@ -5,7 +5,7 @@ metadata:
   name: balsa
   labels: {app: balsa}
 spec:
-  # Each pod has a name of its own: balsa-0.balsa. Clients use balsa:7201, or all three names.
+  # Each pod has a name of its own: balsa-0.balsa. Clients use balsa:7201, or balsa.NAMESPACE.svc:7201 from other namespaces.
   clusterIP: None
   # The nodes must find each other before they are ready.
   publishNotReadyAddresses: true
@@ -37,7 +37,7 @@ metadata:
   name: balsa
   labels: {app: balsa}
 data:
-  # NODE stands for the name of the pod.
+  # NODE and NAMESPACE stand for those of the pod.
   balsa.yaml: |
     cluster:
       id: main
@@ -45,6 +45,8 @@ data:
       id: NODE
       data_directory: /var/lib/balsa/data
       bind_address: 0.0.0.0
+      # Clients are sent here while this node leads. A shorter name means nothing, or another cluster, in other namespaces.
+      client_address: NODE.balsa.NAMESPACE.svc
       client_port: 7201
     monitoring:
       metrics:
@@ -113,8 +115,11 @@ spec:
             capabilities: {drop: [ALL]}
           command: ["tini", "--", "sh", "-c"]
           args:
-            - sed "s/NODE/$HOSTNAME/" /etc/balsa/balsa.yaml >/tmp/balsa.yaml && exec balsa serve --config /tmp/balsa.yaml
+            - sed "s/NODE/$HOSTNAME/; s/NAMESPACE/$POD_NAMESPACE/" /etc/balsa/balsa.yaml >/tmp/balsa.yaml && exec balsa serve --config /tmp/balsa.yaml
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
             - {name: BALSA_JAVA_OPTS, value: "-Xmx512m"}
             # For commands that are run in this container.
             #tls - {name: BALSA_TLS_CERTIFICATE, value: /etc/balsa-tls/certificate.pem}

@@ -91,6 +91,27 @@ class DeliveryTest {
     }
 
     @Test
+    void podsAdvertiseNamesThatOtherNamespacesResolveAndTheCertificateHas() throws Exception {
+        Map<String, Map<String, Object>> objects = kubernetes(true);
+        Object container = container(at(objects.get("StatefulSet"), "spec", "template", "spec"));
+        assertThat(at(named(at(container, "env"), "POD_NAMESPACE"), "valueFrom", "fieldRef", "fieldPath"))
+                .isEqualTo("metadata.namespace");
+        Path template = Files.writeString(
+                directory.resolve("template.yaml"), (String) at(objects.get("ConfigMap"), "data", "balsa.yaml"));
+        String start = (String) ((List<?>) at(container, "args")).get(0);
+        String fill = start.substring(0, start.indexOf(" /etc/balsa/balsa.yaml"));
+        String filled = outputOf(
+                "sh", "-c", "HOSTNAME=balsa-1 POD_NAMESPACE=default; " + fill + " \"$0\"", template.toString());
+
+        String advertised = ServerConfig.read(Files.writeString(directory.resolve("balsa.yaml"), filled))
+                .clientAddress();
+        assertThat(advertised).isEqualTo("balsa-1.balsa.default.svc");
+        assertThat(Repository.lines("docs/operations.md"))
+                .anyMatch(
+                        line -> line.startsWith("balsa certificates create") && line.contains("," + advertised + ","));
+    }
+
+    @Test
     void theFilesForTlsAreThoseOfTheSecret() {
         Object pod = at(kubernetes(true).get("StatefulSet"), "spec", "template", "spec");
         Map<?, ?> mount = named(at(container(pod), "volumeMounts"), "tls");
@@ -98,8 +119,8 @@ class DeliveryTest {
         String command = String.join(" ", Repository.lines("docs/operations.md"));
         assertThat(command).contains("kubectl create secret generic " + secret);
         for (Object variable : (List<?>) at(container(pod), "env")) {
-            String value = (String) at(variable, "value");
             if (((String) at(variable, "name")).startsWith("BALSA_TLS_")) {
+                String value = (String) at(variable, "value");
                 assertThat(value).startsWith(mount.get("mountPath") + "/");
                 assertThat(command).contains("--from-file=" + Path.of(value).getFileName() + "=certificates/");
             }

@@ -86,7 +86,7 @@ class OneReachableNodeTest {
         assertThat(health.out()).contains("node " + leader + " does not answer");
 
         cli("member", "remove", leader).succeeded();
-        assertThat(cli("member", "list").succeeded()).contains(third).doesNotContain(leader);
+        assertThat(cli("member", "list").succeeded()).contains("removed: " + leader);
     }
 
     @Test

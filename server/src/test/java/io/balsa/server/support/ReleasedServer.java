@@ -81,6 +81,13 @@ public record ReleasedServer(Path classes) {
                 directory, Map.of(), List.of(), program(), List.of("serve", "--config", configuration.toString()));
     }
 
+    /** Runs a command of this version to its end. */
+    public Cli.Result run(Path directory, List<String> arguments) {
+        try (JarProcess process = JarProcess.startProgram(directory, Map.of(), List.of(), program(), arguments)) {
+            return process.awaitEnd();
+        }
+    }
+
     private static void build(Path root, String commit, Path work) throws IOException {
         Path archive = work.resolve("sources.tar");
         List<String> export = new ArrayList<>(

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -122,6 +123,11 @@ final class FunctionReads<M> implements StateMachine {
     @Override
     public long nextDeadlineMillis() {
         return machine.nextDeadlineMillis();
+    }
+
+    @Override
+    public void measureIdle(LongSupplier idleMillis) {
+        machine.measureIdle(idleMillis);
     }
 
     @Override

@@ -289,11 +289,7 @@ public final class CoordinationStateMachine implements StateMachine {
         story = Optional.of(new StateStory(listener));
     }
 
-    /**
-     * Lets answers to queries count the time since the last entry. Without this call, the time of locks stands still in an idle cluster.
-     *
-     * @param newIdleMillis the time since this server applied an entry
-     */
+    @Override
     public void measureIdle(LongSupplier newIdleMillis) {
         idleMillis = Objects.requireNonNull(newIdleMillis, "newIdleMillis");
     }

@@ -3,13 +3,21 @@ package io.balsa.statemachine;
 import static io.balsa.statemachine.TestGroup.part;
 import static io.balsa.statemachine.TestGroup.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.RaftGroups;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.proto.Lifetime;
 import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.PartList;
+import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Answers count the time since the last entry. Results of commands do not, since they are the same on all servers. */
 class IdleTimeTest {
@@ -44,5 +52,31 @@ class IdleTimeTest {
 
         PartList list = group.unfinished();
         assertThat(list.getNowMillis() - list.getPrepared(0).getSinceMillis()).isEqualTo(4_000);
+    }
+
+    /** The session's first keep-alive is due long after the end of the wait. */
+    @Test
+    void theRestOfATtlShrinksInAGroupOfTheApplication(@TempDir Path data) {
+        Duration hour = Duration.ofHours(1);
+        try (RaftGroups groups = RaftGroups.builder("n1")
+                        .dataDirectory(data)
+                        .member("n1", "127.0.0.1:" + LocalPorts.free(1).get(0))
+                        .open();
+                Session session = Session.over(
+                        groups.startMachine("eu", new CoordinationStateMachine())
+                                .client(),
+                        SessionOptions.builder()
+                                .ttl(hour)
+                                .requestTimeout(Duration.ofMinutes(1))
+                                .build())) {
+            session.keyValues().put("k", "", io.balsa.statemachine.session.Lifetime.of(hour));
+
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(session.keyValues()
+                            .get("k")
+                            .orElseThrow()
+                            .remaining()
+                            .orElseThrow())
+                    .isLessThan(hour));
+        }
     }
 }

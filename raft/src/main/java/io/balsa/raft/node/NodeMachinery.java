@@ -144,7 +144,9 @@ final class NodeMachinery {
         SnapshotTaker taker = new SnapshotTaker(
                 restored.map(SnapshotMetadata::configuration).orElse(initialMembers), restored, snapshotWriter);
         long appliedIndex = restored.map(SnapshotMetadata::index).orElse(0L);
-        return new Applier(node.stateMachine, appliedIndex, taker, proposals, node.clock, slot, driverSlot);
+        Applier made = new Applier(node.stateMachine, appliedIndex, taker, proposals, node.clock, slot, driverSlot);
+        node.stateMachine.measureIdle(() -> made.idle().toMillis());
+        return made;
     }
 
     /** For a task that is made before the applier. */

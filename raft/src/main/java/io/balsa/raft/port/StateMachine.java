@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The state that a group replicates. Only one thread at a time calls these methods, and it sees the effects of all earlier
@@ -55,6 +56,14 @@ public interface StateMachine {
      * other entry is written by then, the leader appends one that carries only the time.
      */
     long nextDeadlineMillis();
+
+    /**
+     * Called once, before the first entry. The replicated clock stands still between entries, so answers that say how long something lasts
+     * add the time since the last one. That time differs between servers: {@link #apply} must not depend on it.
+     *
+     * @param idleMillis the time since this server applied an entry; quick, and callable from any thread
+     */
+    default void measureIdle(LongSupplier idleMillis) {}
 
     /**
      * Takes a snapshot of the state after the last applied entry. This is the quick first part, on the thread that applies

@@ -108,7 +108,6 @@ final class NodeAssembly {
                 .clientAddress(clientAddress)
                 .memory(memory)
                 .options(options));
-        stateMachine.measureIdle(() -> node.idle().toMillis());
         commands.join(node, transport);
         if (description.restoringLostMembers) {
             parts.keep(

@@ -167,6 +167,7 @@ public interface KeyValues {
      *
      * @param prefix empty for all keys of the cluster
      * @return the number of deleted keys
+     * @throws io.balsa.raft.client.OutcomeUnknownException also if a later step fails, so that only some keys are deleted
      */
     default long deletePrefix(String prefix) {
         throw missing();

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -17,7 +19,9 @@ import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.LockedException;
 import io.balsa.statemachine.transaction.TransactionId;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +56,14 @@ class TransactionReadsTest {
         result(session.participant().prepare(group, STUCK, List.of(), List.of(actions)));
     }
 
+    private void put11000Keys() {
+        for (int first = 0; first < 11_000; first += 1_000) {
+            result(commit(IntStream.range(first, first + 1_000)
+                    .mapToObj(i -> put("a/" + i, "old"))
+                    .toArray(Action[]::new)));
+        }
+    }
+
     private long transactionsInLog() {
         return cluster.commands().stream()
                 .filter(command -> command.hasTransact())
@@ -61,11 +73,7 @@ class TransactionReadsTest {
     @ParameterizedTest(name = "another key is locked: {0}")
     @ValueSource(booleans = {false, true})
     void aFunctionThatOnlyReadsNeedsNoEntryAndNoRetryWhateverItsSize(boolean isAnyLocked) {
-        for (int first = 0; first < 11_000; first += 1_000) {
-            result(commit(IntStream.range(first, first + 1_000)
-                    .mapToObj(i -> put("a/" + i, "old"))
-                    .toArray(Action[]::new)));
-        }
+        put11000Keys();
         result(commit(put("b", "old"), put("c/1", "old")));
         if (isAnyLocked) {
             prepare(put("other", ""));
@@ -198,5 +206,33 @@ class TransactionReadsTest {
                         (a, b) ->
                                 a.orElseThrow().value().length + b.orElseThrow().value().length)));
         assertThat(both).isEqualTo(1_200_000);
+    }
+
+    @Test
+    void aWatchBeginsWhenALockIsReleasedHoweverLate() {
+        prepare(put("k/1", "new"));
+        Map<String, KeyValue> copy = new HashMap<>();
+        session.keyValues().watch(KeyRange.of("k/"), changes -> changes.applyTo(copy));
+        time.advance(3 * session.options().requestTimeout().toMillis());
+
+        result(session.participant().finish(group, STUCK, true));
+        time.advanceUntil(() -> !copy.isEmpty(), 60_000);
+
+        assertThat(copy).containsOnlyKeys("k/1");
+    }
+
+    @Test
+    void aDeletionByPrefixThatStopsHalfwayDoesNotClaimToHaveChangedNothing() {
+        put11000Keys();
+        AtomicInteger steps = new AtomicInteger();
+        cluster.refuse(command -> command.hasDeleteKeys() && steps.incrementAndGet() > 1
+                ? Optional.of(new ClientResponse.Denied("no longer allowed"))
+                : Optional.empty());
+
+        assertThatThrownBy(() -> result(session.keyValues().deletePrefixAsync("a/")))
+                .hasCauseInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("10000 keys were deleted");
+        assertThatThrownBy(() -> result(session.keyValues().deletePrefixAsync("a/")))
+                .hasCauseInstanceOf(NotAppliedException.class);
     }
 }

@@ -15,11 +15,11 @@ import java.util.function.Consumer;
  * Reads keys and counters, which a transaction over several groups may have locked. The first request does not wait for such a lock: the client
  * could not tell that wait from a server that hangs, and would fail over. A second request waits, knowing why.
  */
-final class LockableReads {
+public final class LockableReads {
     private LockableReads() {}
 
     /** Like {@link Engine#read}. Fails with a {@link LockedException} if a lock outlasts the request timeout. */
-    static CompletableFuture<Answer> read(
+    public static CompletableFuture<Answer> read(
             Engine engine, ReadConsistency consistency, Consumer<Query.Builder> query, String what) {
         long startNanos = engine.runtime().nanoTime();
         return engine.read(consistency, query.andThen(builder -> builder.setFailIfLocked(true)), what)

@@ -1,5 +1,8 @@
 package io.balsa.statemachine.client.features;
 
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
@@ -213,7 +216,12 @@ public final class SessionKeyValues implements KeyValues {
     public long deletePrefix(String prefix) {
         long count = 0;
         while (true) {
-            KeysDeleted deleted = keysDeleted(prefix, engine.commands().call(deleteKeysOperation(prefix)));
+            KeysDeleted deleted;
+            try {
+                deleted = keysDeleted(prefix, engine.commands().call(deleteKeysOperation(prefix)));
+            } catch (NotAppliedException failure) {
+                throw afterDeleting(count, failure);
+            }
             count += deleted.getCount();
             if (!deleted.getMore()) {
                 return count;
@@ -227,11 +235,28 @@ public final class SessionKeyValues implements KeyValues {
     }
 
     private CompletableFuture<Long> deleteRest(String prefix, long before) {
-        return engine.commands().submit(deleteKeysOperation(prefix)).thenCompose(outcome -> {
-            KeysDeleted deleted = keysDeleted(prefix, outcome);
-            long count = before + deleted.getCount();
-            return deleted.getMore() ? deleteRest(prefix, count) : CompletableFuture.completedFuture(count);
-        });
+        return engine.commands()
+                .submit(deleteKeysOperation(prefix))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Failures.unwrap(failure) instanceof NotAppliedException notApplied
+                                ? afterDeleting(before, notApplied)
+                                : failure))
+                .thenCompose(outcome -> {
+                    KeysDeleted deleted = keysDeleted(prefix, outcome);
+                    long count = before + deleted.getCount();
+                    return deleted.getMore() ? deleteRest(prefix, count) : CompletableFuture.completedFuture(count);
+                });
+    }
+
+    /** A step that was not applied does not take back the steps before it. */
+    private static RequestException afterDeleting(long count, NotAppliedException failure) {
+        return count == 0
+                ? failure
+                : Wire.withCause(
+                        new OutcomeUnknownException(count
+                                + " keys were deleted, and the others are still there; repeat the call to delete them: "
+                                + failure.getMessage()),
+                        failure);
     }
 
     private static Operation deleteKeysOperation(String prefix) {

@@ -94,7 +94,9 @@ public final class Failures {
     /** The failure of a read, with its name. It had no effect. */
     public static RequestException ofRead(String what, Throwable failure) {
         Throwable cause = unwrap(failure);
-        if (cause instanceof SessionExpiredException || cause instanceof InvalidRequestException) {
+        if (cause instanceof SessionExpiredException
+                || cause instanceof InvalidRequestException
+                || cause instanceof LockedException) {
             return (RequestException) cause;
         }
         if (cause instanceof MalformedRequestException) {

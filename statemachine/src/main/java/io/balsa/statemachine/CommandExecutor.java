@@ -41,7 +41,8 @@ final class CommandExecutor {
             LiveSession session = open(command, payload);
             boolean isNew = session.id() == state.clock().index();
             if (!isNew || !command.hasInNewSession()) {
-                return Results.opened(session).toByteArray();
+                return Results.opened(session, isPipelined() ? limits.of(StateLimit.PIPELINED_SESSION_RESULTS) : 0)
+                        .toByteArray();
             }
             byte[] result = executeOnce(command, payload, session);
             if (command.hasAcquireLock() && session.hasNothing()) {
@@ -142,7 +143,8 @@ final class CommandExecutor {
         if (known != null) {
             return known;
         }
-        if (results.isFull(limits)) {
+        if (results.isFull(
+                limits.of(isPipelined() ? StateLimit.PIPELINED_SESSION_RESULTS : StateLimit.SESSION_RESULTS))) {
             throw Refused.tooManyOutstanding();
         }
         boolean refused = !hasSmallResult(command) && hasNoRoom(results);
@@ -152,6 +154,11 @@ final class CommandExecutor {
             results.remember(sequence, bytes);
         }
         return bytes;
+    }
+
+    /** Older versions store fewer results, and all servers must reject the same commands. */
+    private boolean isPipelined() {
+        return state.usedFormat() >= FormatVersions.EIGHTH;
     }
 
     private boolean hasNoRoom(DuplicateTable results) {

@@ -90,8 +90,8 @@ final class DuplicateTable {
     }
 
     /** Whether not even a refusal can be stored. */
-    boolean isFull(StateMachineLimits limits) {
-        return results.size() >= limits.of(StateLimit.SESSION_RESULTS);
+    boolean isFull(long maxResults) {
+        return results.size() >= maxResults;
     }
 
     /** @param result not copied: the caller must not modify it any more */

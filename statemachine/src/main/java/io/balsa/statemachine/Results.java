@@ -39,9 +39,11 @@ final class Results {
         return Result.newBuilder().setError(refused.error()).build();
     }
 
-    static Result opened(LiveSession session) {
+    /** @param maxResults 0 for the limit that all versions have */
+    static Result opened(LiveSession session, long maxResults) {
         return Result.newBuilder()
-                .setSessionOpened(SessionOpened.newBuilder().setSession(session.id()))
+                .setSessionOpened(
+                        SessionOpened.newBuilder().setSession(session.id()).setMaxResults((int) maxResults))
                 .build();
     }
 

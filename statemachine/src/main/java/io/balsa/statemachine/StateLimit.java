@@ -31,6 +31,7 @@ public enum StateLimit {
     // Sessions, and the results that are stored for retries.
     SESSIONS(1_000_000), // open sessions
     SESSION_RESULTS(1024), // results of one session that the client has not acknowledged
+    PIPELINED_SESSION_RESULTS(8192), // the same once the cluster has used format 8
     SESSION_RESULT_BYTES(4L << 20), // the same in bytes; commands that only free something may exceed it
     ALL_RESULT_BYTES(256L << 20), // the same for all sessions together
     ENDED_AT_ONCE(10_000), // sessions, locks, waits, instances and arrivals in one step of expiry

@@ -29,6 +29,7 @@ class InvariantsTest {
             .with(StateLimit.EVENTS, MAX_HISTORY_EVENTS)
             .with(StateLimit.WAITERS_PER_LOCK, 4)
             .with(StateLimit.SESSION_RESULTS, 3)
+            .with(StateLimit.PIPELINED_SESSION_RESULTS, 3)
             .with(StateLimit.INSTANCES, 5)
             .with(StateLimit.KEYS, 3);
     private final TestReplica replica = new TestReplica(limits);

@@ -24,6 +24,7 @@ class RandomWorkloadTest {
         StateMachineLimits limits = StateMachineLimits.DEFAULT
                 .with(StateLimit.WAITERS_PER_LOCK, 2)
                 .with(StateLimit.SESSION_RESULTS, 2)
+                .with(StateLimit.PIPELINED_SESSION_RESULTS, 2)
                 .with(StateLimit.KEYS, 3);
         TestReplica replica = new TestReplica(limits);
         RandomWorkload workload = new RandomWorkload(1, replica);

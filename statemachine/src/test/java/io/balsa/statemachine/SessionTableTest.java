@@ -185,6 +185,23 @@ class SessionTableTest {
         assertThat(error(replica.execute(put(alice, 3, 0, "three")))).isEqualTo(Error.Code.ALREADY_ACKNOWLEDGED);
     }
 
+    /** Before, a member of an older version would reject what the others execute. */
+    @Test
+    void theTableIsDeeperOnceTheClusterHasUsedFormat8() {
+        TestReplica full = new TestReplica(StateMachineLimits.DEFAULT);
+        TestSession alice = full.open("alice", 10_000);
+        for (int sequence = 1; sequence <= 8_192; sequence++) {
+            if (sequence == 1_025) {
+                assertThat(error(full.execute(put(alice, sequence, 0, "value"))))
+                        .isEqualTo(Error.Code.TOO_MANY_OUTSTANDING);
+                full.uses(FormatVersions.EIGHTH);
+            }
+            assertThat(full.execute(put(alice, sequence, 0, "value")).hasWritten())
+                    .isTrue();
+        }
+        assertThat(error(full.execute(put(alice, 8_193, 0, "value")))).isEqualTo(Error.Code.TOO_MANY_OUTSTANDING);
+    }
+
     @Test
     @Tag("case-59")
     void theTableIsLimitedByNumber() {

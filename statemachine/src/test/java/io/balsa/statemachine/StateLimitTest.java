@@ -11,7 +11,7 @@ class StateLimitTest {
     @Test
     void valuesAreThoseOfTheReleasedVersions() {
         assertThat(Arrays.stream(StateLimit.values()).collect(Collectors.toMap(StateLimit::name, StateLimit::value)))
-                .hasSize(49)
+                .hasSize(50)
                 .containsEntry("SHORTEST_TTL_MILLIS", 100L)
                 .containsEntry("ENDED_AT_ONCE", 10_000L)
                 .containsEntry("LONGEST_TTL_MILLIS", 86_400_000L)
@@ -35,6 +35,7 @@ class StateLimitTest {
                 .containsEntry("PARTICIPANTS", 100L)
                 .containsEntry("SESSIONS", 1_000_000L)
                 .containsEntry("SESSION_RESULTS", 1_024L)
+                .containsEntry("PIPELINED_SESSION_RESULTS", 8_192L)
                 .containsEntry("SESSION_RESULT_BYTES", 4_194_304L)
                 .containsEntry("ALL_RESULT_BYTES", 268_435_456L)
                 .containsEntry("LOCKS", 1_000_000L)

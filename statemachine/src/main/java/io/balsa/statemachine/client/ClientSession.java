@@ -8,9 +8,9 @@ import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.engine.Proposer;
 import io.balsa.statemachine.client.engine.SessionOpener;
 import io.balsa.statemachine.client.engine.SessionSuccession;
-import io.balsa.statemachine.client.engine.SingleCommands;
 import io.balsa.statemachine.client.features.Deregistrations;
 import io.balsa.statemachine.client.features.DetachedLeases;
 import io.balsa.statemachine.client.features.LastingRegistrations;
@@ -41,7 +41,6 @@ import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.Transaction;
 import io.balsa.statemachine.transaction.TransactionView;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -63,7 +62,6 @@ public final class ClientSession implements Session {
     private final SessionRuntime runtime;
     private final Engine engine;
     private final SessionSuccession sessions;
-    private final LastingRegistrations registrations;
     private final DetachedLeases detachedLeases;
     private final Locks locks;
     private final Locks directLocks;
@@ -85,10 +83,11 @@ public final class ClientSession implements Session {
         this.closeClient = closeClient;
         this.options = options;
         this.runtime = runtime;
-        this.engine = new Engine(client, options, runtime, explanation, opened, opensOnDemand, this::restore);
+        this.engine = new Engine(client, options, runtime, explanation, opened, opensOnDemand);
         this.sessions = engine.sessions();
-        this.detachedLeases = new DetachedLeases(client, options, options.clientName(), runtime);
-        this.registrations = new LastingRegistrations(
+        this.detachedLeases = new DetachedLeases(engine, client, options.clientName());
+        LastingRegistrations registrations = new LastingRegistrations(
+                engine.loop(),
                 name -> SessionServices.list(engine, name, ReadConsistency.LINEARIZABLE),
                 new Deregistrations(engine)::isRemoved,
                 engine.listeners()::serviceTaken);
@@ -100,10 +99,7 @@ public final class ClientSession implements Session {
         this.participant = new SessionParticipant(engine, runtime);
         this.locks = new SessionLocks(engine, runtime.callbacks());
         this.directLocks = new SessionLocks(engine, runtime.direct());
-    }
-
-    private CompletableFuture<?> restore(ClusterSession next, Set<Long> earlier) {
-        return registrations.restore(next, earlier);
+        engine.start(registrations::restore);
     }
 
     private static Duration timeToOpen(SessionOptions options) {
@@ -133,7 +129,7 @@ public final class ClientSession implements Session {
             SessionRuntime runtime,
             UnaryOperator<String> explanation) {
         if (options.opensInBackground()) {
-            return openInBackground(client, closeClient, options, runtime, explanation);
+            return notYetOpen(client, closeClient, options, runtime, explanation, false);
         }
         CompletableFuture<ClientSession> opening = opening(client, closeClient, options, runtime);
         boolean opened = false;
@@ -151,18 +147,7 @@ public final class ClientSession implements Session {
         }
     }
 
-    private static ClientSession openInBackground(
-            RaftClient client,
-            Runnable closeClient,
-            SessionOptions options,
-            SessionRuntime runtime,
-            UnaryOperator<String> explanation) {
-        ClientSession session = notYetOpen(client, closeClient, options, runtime, explanation, false);
-        session.sessions.reopen();
-        return session;
-    }
-
-    /** Makes a session that is opened at the cluster only when a command needs it. {@link SingleCommands} sends the others. */
+    /** Makes a session that is opened at the cluster only when a command needs it. */
     public static ClientSession onDemand(
             RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime) {
         return notYetOpen(client, closeClient, options, runtime, UnaryOperator.identity(), true);
@@ -177,7 +162,8 @@ public final class ClientSession implements Session {
             boolean opensOnDemand) {
         SessionOpener.Opened none;
         try {
-            none = new SessionOpener(client, options, runtime, options.requestTimeout()).notYet();
+            none = new SessionOpener(new Proposer(client, runtime), options, runtime, options.requestTimeout())
+                    .notYet();
         } catch (InvalidRequestException refusal) {
             closeClient.run();
             throw refusal;
@@ -208,7 +194,7 @@ public final class ClientSession implements Session {
 
     private static CompletableFuture<ClientSession> opening(
             RaftClient client, Runnable closeClient, SessionOptions options, SessionRuntime runtime) {
-        return new SessionOpener(client, options, runtime, timeToOpen(options))
+        return new SessionOpener(new Proposer(client, runtime), options, runtime, timeToOpen(options))
                 .open()
                 .thenApply(opened -> {
                     runtime.begin(opened.id());
@@ -239,15 +225,19 @@ public final class ClientSession implements Session {
 
     @Override
     public Duration remaining() {
-        return Duration.ofNanos(sessions.present().liveness().remainingNanos());
+        return remaining(sessions.present());
     }
 
     @Override
     public Duration remaining(LockId lock) {
         ClusterSession present = sessions.present();
-        return present.id() == lock.session()
-                ? Duration.ofNanos(present.liveness().remainingNanos())
-                : Duration.ZERO;
+        return present.id() == lock.session() ? remaining(present) : Duration.ZERO;
+    }
+
+    private Duration remaining(ClusterSession present) {
+        return engine.isClosed()
+                ? Duration.ZERO
+                : Duration.ofNanos(present.liveness().remainingNanos());
     }
 
     @Override
@@ -339,7 +329,8 @@ public final class ClientSession implements Session {
             closed.complete(null);
             return closed;
         }
-        endHere(true).whenComplete((end, failure) -> {
+        // Not in the loop: the owner of the client and the continuations of the caller may block.
+        engine.deliver(endHere(true)).whenComplete((end, failure) -> {
             closeClient.run();
             runtime.end();
             closed.complete(null);
@@ -354,7 +345,7 @@ public final class ClientSession implements Session {
         if (!atTheCluster) {
             // The end of the session would free the locks that are being released. Without it, their releases must
             // arrive first.
-            Uninterrupted.await(sessions.present().commands().givenBack(), Durations.toNanos(options.requestTimeout()));
+            Uninterrupted.await(engine.released(), Durations.toNanos(options.requestTimeout()));
         }
         CompletableFuture<?> end = endHere(atTheCluster);
         try {
@@ -376,10 +367,7 @@ public final class ClientSession implements Session {
 
     /** @return completed normally when the session has ended at the cluster too, or can't be ended there */
     private CompletableFuture<?> endHere(boolean atTheCluster) {
-        CompletableFuture<?> end = sessions.close(atTheCluster);
-        engine.dependents().endAll();
-        engine.listeners().announce(SessionState.CLOSED);
-        return CompletableFuture.allOf(end, detachedLeases.released());
+        return CompletableFuture.allOf(engine.end(atTheCluster), engine.loop().call(detachedLeases::released));
     }
 
     /** The client uses another cluster from now on, which does not know the present session. */

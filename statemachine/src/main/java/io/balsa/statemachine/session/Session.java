@@ -49,6 +49,10 @@ import java.util.function.UnaryOperator;
  * <p><b>Methods named {@code …Async}</b> complete their futures on a thread of the session. If a continuation blocks, later answers come on
  * another thread.
  *
+ * <p><b>Backpressure.</b> Up to 4,096 commands and as many reads are in flight. Further ones queue in order, and their timeout restarts whenever one
+ * ahead of them completes, so a call behind a long queue may take longer than the request timeout. Asynchronous calls are rejected beyond 64 MiB.
+ * Releases, renewals and {@link #close} overtake the queue: wait for the writes that a lock protects before you release it.
+ *
  * <p>Durations of many years, up to the longest possible, mean "forever".
  *
  * <p>Thread-safe.

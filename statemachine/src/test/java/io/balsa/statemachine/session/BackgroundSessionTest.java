@@ -99,7 +99,8 @@ class BackgroundSessionTest {
     void readsWaitForTheFirstSession() {
         Session session = CLIENTS.over(client, PATIENT);
         CompletableFuture<Optional<KeyValue>> local = session.keyValues().getAsync("none", ReadConsistency.LOCAL);
-        assertThat(((ClientSession) session).engine().sessions().waiting()).isEqualTo(1);
+        assertThat(((ClientSession) session).engine().sessions().waiting().join())
+                .isEqualTo(1);
         server.unreachable(false);
         assertThat(local.join()).isEmpty();
         assertThat(session.id()).isPositive();
@@ -127,7 +128,8 @@ class BackgroundSessionTest {
         // The request is removed just after the caller gets the failure.
         Awaitility.await()
                 .atMost(LONG)
-                .until(() -> ((ClientSession) session).engine().sessions().waiting() == 0);
+                .until(() ->
+                        ((ClientSession) session).engine().sessions().waiting().join() == 0);
     }
 
     @Test

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** A clock and timer that only the test moves. Due tasks run on the thread of the test. */
-class ManualTimer implements SessionRuntime {
+public class ManualTimer implements SessionRuntime {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(
             Comparator.<Task>comparingLong(task -> task.dueNanos).thenComparingLong(task -> task.order));
     private long nowNanos = 1_000;
@@ -28,13 +28,13 @@ class ManualTimer implements SessionRuntime {
     }
 
     /** Suspends the machine: its clock stands still, and so do its tasks. */
-    void suspend(long amount, TimeUnit unit) {
+    public void suspend(long amount, TimeUnit unit) {
         wokenNanos = ++nowNanos;
         suspendedNanos = unit.toNanos(amount);
     }
 
     /** Moves the clock, stopping at each due task. */
-    void advance(long amount, TimeUnit unit) {
+    public void advance(long amount, TimeUnit unit) {
         long endNanos = nowNanos + unit.toNanos(amount);
         while (!tasks.isEmpty() && tasks.peek().dueNanos <= endNanos) {
             Task task = tasks.poll();

@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The commands of a session. The test answers them, and everything runs on the thread of the test. */
 class SessionCommandsTest {
     private static final Duration TTL = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = TTL.minusSeconds(1);
     private static final int MAX_UNDER_WAY = 512;
 
     private final List<Runnable> scheduled = new ArrayList<>();
@@ -51,7 +51,7 @@ class SessionCommandsTest {
     private ClientSession open() {
         SessionOptions options = SessionOptions.builder()
                 .ttl(TTL)
-                .requestTimeout(TTL.multipliedBy(6))
+                .requestTimeout(REQUEST_TIMEOUT)
                 .keepAlive(false)
                 .build();
         CompletableFuture<ClientSession> opening = ClientSession.openAsync(client, () -> {}, options, runtime);
@@ -78,42 +78,13 @@ class SessionCommandsTest {
             outcomes.add(session.engine().commands().submit(operation("fill the window")));
         }
         assertThat(outcomes).noneMatch(CompletableFuture::isDone);
-        assertThat(session.engine().commands().submit(operation("one too many")))
-                .isCompletedExceptionally();
-    }
-
-    /** The client of the session has a higher limit, so it never refuses what the session has accepted. */
-    @Test
-    void largeValuesAreLimitedByTheSessionAlone() {
-        byte[] large = new byte[1 << 20];
-        List<CompletableFuture<Long>> accepted = new ArrayList<>();
-        for (int i = 0; i < 32; i++) {
-            accepted.add(session.keyValues().putAsync("key" + i, large));
-        }
-        assertThat(accepted).noneMatch(CompletableFuture::isDone);
-        assertThatThrownBy(() -> session.keyValues().putAsync("refused", large).join())
-                .hasCauseInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("put 'refused' was not sent: too many commands of the session are under way")
-                .hasMessageContaining("32 MiB")
-                .hasMessageContaining("wait for answers");
-        assertThat(sent).hasSize(1 + 32);
-
-        CompletableFuture<Outcome> waiting = session.engine()
-                .commands()
-                .submitInTurn(new Operation(
-                        "wait for room",
-                        command -> command.setKeepAlive(KeepAlive.getDefaultInstance()),
-                        large.length));
-        assertThat(sent).hasSize(1 + 32);
-        server.answer(1, Result.newBuilder());
-        assertThat(sent).hasSize(1 + 32 + 1);
-        assertThat(waiting).isNotDone();
+        assertThat(sent).hasSize(1 + MAX_UNDER_WAY);
     }
 
     @Test
     void aLateTimerDoesNotFailACommandThatWasSentAfterItsWait() {
         fillTheWindow();
-        CompletableFuture<Outcome> outcome = session.engine().commands().submitInTurn(operation("wait for room"));
+        CompletableFuture<Outcome> outcome = session.engine().commands().submit(operation("wait for room"));
         Runnable timeout = scheduled.get(scheduled.size() - 1);
         server.answer(1, Result.newBuilder());
         assertThat(sent).hasSize(1 + MAX_UNDER_WAY + 1);
@@ -128,8 +99,8 @@ class SessionCommandsTest {
     @Test
     void aCommandThatFailedAsNotSentIsNotSentLater() {
         fillTheWindow();
-        CompletableFuture<Outcome> outcome = session.engine().commands().submitInTurn(operation("wait for room"));
-        scheduled.get(scheduled.size() - 1).run();
+        CompletableFuture<Outcome> outcome = session.engine().commands().submit(operation("wait for room"));
+        runtime.advance(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         assertThatThrownBy(outcome::join)
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(NotAppliedException.class)
@@ -142,33 +113,27 @@ class SessionCommandsTest {
     }
 
     @Test
-    void aCommandThatWasNotSentBeforeTheEndOfTheSessionIsNotSentLater() {
-        AtomicInteger filled = new AtomicInteger();
-        CompletableFuture<Outcome> outcome = session.engine().commands().submit(new Operation("put 'k'", command -> {
-            command.setKeepAlive(KeepAlive.getDefaultInstance());
-            // The first call only checks the command.
-            if (filled.incrementAndGet() == 2) {
-                runtime.advance(TTL.toMillis(), TimeUnit.MILLISECONDS);
-            }
-        }));
-        assertThat(outcome).isDone();
-        assertThatThrownBy(outcome::join)
+    void aCommandThatWasNotSentBeforeTheEndOfTheSessionIsNotSentInIt() {
+        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        session.engine().loop().execute(() -> {
+            runtime.suspend(TTL.toMillis(), TimeUnit.MILLISECONDS);
+            outcomes.add(session.engine().commands().submit(operation("put 'k'")));
+        });
+        assertThat(sent).as("the requests that open the sessions").hasSize(2);
+        runtime.advance(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        assertThat(outcomes.get(0)).isDone();
+        assertThatThrownBy(outcomes.get(0)::join)
                 .hasCauseInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("put 'k' was not applied: session 7 was lost")
+                .hasMessageContaining("put 'k' was not sent: session 7 is lost")
                 .hasMessageContaining("safe to try again");
-        assertThat(sent).as("the request that opened the session").hasSize(1);
     }
 
     /** A retry is useless then, unlike after a loss. */
     @Test
     void aCommandThatWasNotSentBeforeTheSessionWasClosedSaysSo() {
-        AtomicInteger filled = new AtomicInteger();
         CompletableFuture<Outcome> outcome = session.engine().commands().submit(new Operation("put 'k'", command -> {
             command.setKeepAlive(KeepAlive.getDefaultInstance());
-            // The first call only checks the command.
-            if (filled.incrementAndGet() == 2) {
-                session.detach();
-            }
+            session.detach();
         }));
         assertThatThrownBy(outcome::join)
                 .hasCauseInstanceOf(NotAppliedException.class)
@@ -207,27 +172,22 @@ class SessionCommandsTest {
                 session.locks().acquireAsync(LockRequest.exclusive("lock", TTL).waiting(TTL.multipliedBy(6)));
         server.answer(1, Result.newBuilder().setLockQueued(LockQueued.getDefaultInstance()));
         CompletableFuture<?> noticing = session.engine().commands().submit(operation("notice the loss"));
-        server.answer(3, Result.newBuilder().setError(Error.newBuilder().setCode(Error.Code.SESSION_EXPIRED)));
-        assertThat(noticing).isCompletedExceptionally();
-        for (int i = 0; i < MAX_UNDER_WAY; i++) {
-            CompletableFuture<?> filling =
-                    session.engine().commands().submit(operation("fill the next session's window"));
-            assertThat(filling).isNotDone();
-        }
         Answer neitherWaitsNorHolds = Answer.newBuilder()
                 .setAwaitedLock(AwaitedLock.getDefaultInstance())
                 .build();
-        sent.get(2).complete(new ClientResponse.Answer(4, neitherWaitsNorHolds.toByteArray()));
+        // Both responses are queued before the loop handles the loss.
+        session.engine().loop().execute(() -> {
+            server.answer(3, Result.newBuilder().setError(Error.newBuilder().setCode(Error.Code.SESSION_EXPIRED)));
+            sent.get(2).complete(new ClientResponse.Answer(4, neitherWaitsNorHolds.toByteArray()));
+        });
+        assertThat(noticing).isCompletedExceptionally();
         server.answer(
                 4,
                 Result.newBuilder().setSessionOpened(SessionOpened.newBuilder().setSession(1_000)));
         assertThat(session.id()).isEqualTo(1_000);
-        // Only now the acquisition learns of the loss.
         runtime.advance(0, TimeUnit.MILLISECONDS);
 
-        server.answer(5, Result.newBuilder());
-        server.answer(6, Result.newBuilder());
-        int again = 5 + MAX_UNDER_WAY;
+        int again = 5;
         assertThat(sent).as("one more request for the lock").hasSize(again + 1);
         server.answer(
                 again,

@@ -216,20 +216,16 @@ class SessionFaultsTest {
     }
 
     @Test
-    void asyncCommandsBeyondTheLimitFailAndBlockingOnesWait() throws Exception {
+    void commandsBeyondTheWindowWaitForTheServer() throws Exception {
         Session session = CLIENTS.over(
                 client, SessionOptions.builder().requestTimeout(LONG).build());
         session.keyValues().put("window", "0");
         server.silent(true);
         List<CompletableFuture<Long>> sent = new ArrayList<>();
-        for (int i = 0; i < 512; i++) {
+        for (int i = 0; i < 4_100; i++) {
             sent.add(session.keyValues().putAsync("window", new byte[1]));
         }
         assertThat(sent).noneMatch(CompletableFuture::isDone);
-        CompletableFuture<Long> refused = session.keyValues().putAsync("window", new byte[1]);
-        assertThatThrownBy(() -> refused.get(30, TimeUnit.SECONDS))
-                .hasCauseInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("too many");
         CompletableFuture<Long> waiting =
                 CompletableFuture.supplyAsync(() -> session.keyValues().put("window", "last"));
         server.silent(false);

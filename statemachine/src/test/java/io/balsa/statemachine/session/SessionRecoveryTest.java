@@ -153,13 +153,11 @@ class SessionRecoveryTest {
                 .hasMessageContaining("can't connect");
 
         List<CompletableFuture<Long>> many = new ArrayList<>();
-        for (int i = 0; i < 512; i++) {
+        for (int i = 0; i < 1_000; i++) {
             many.add(session.keyValues().putAsync("k" + i, new byte[1]));
         }
-        CompletableFuture<Long> oneTooMany = session.keyValues().putAsync("k", new byte[1]);
-        assertThat(oneTooMany).isNotDone();
         time.advance(0);
-        assertThatThrownBy(oneTooMany::join).hasMessageContaining("too many");
+        assertThat(many).noneMatch(CompletableFuture::isDone);
         cluster.cutOff(false);
         many.forEach(this::get);
     }
@@ -171,11 +169,11 @@ class SessionRecoveryTest {
                 session.keyValues().putAsync("k", new byte[1 << 20]),
                 session.locks().acquireAsync("orders", TTL, Duration.ZERO),
                 session.barriers().arriveAsync("start", 2, Duration.ZERO));
-        assertThat(session.engine().sessions().waiting()).isEqualTo(requests.size());
+        assertThat(session.engine().sessions().waiting().join()).isEqualTo(requests.size());
 
         time.advance(OUTAGE_MILLIS);
         assertThat(requests).allMatch(CompletableFuture::isCompletedExceptionally);
-        assertThat(session.engine().sessions().waiting()).isZero();
+        assertThat(session.engine().sessions().waiting().join()).isZero();
     }
 
     @Test

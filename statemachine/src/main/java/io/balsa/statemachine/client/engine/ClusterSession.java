@@ -2,59 +2,69 @@ package io.balsa.statemachine.client.engine;
 
 import com.google.protobuf.ByteString;
 import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.CloseSession;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.Error;
+import io.balsa.statemachine.proto.KeepAlive;
+import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionExpiredException;
-import io.balsa.statemachine.session.SessionOptions;
-import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.SessionState;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 
-/** One session at the cluster: its liveness, its commands, and everything that ends with it. */
+/**
+ * One session at the cluster: its liveness, its commands, and everything that ends with it. Owned by the loop; its id and liveness can be read, and
+ * commands be sent, from any thread.
+ */
 public final class ClusterSession {
+    /** A larger result is acknowledged soon, not only by the next command: the cluster has little capacity for such results. */
+    private static final int SMALL_RESULT_BYTES = 4 << 10;
+
+    /** The time in which a command of the application may carry that acknowledgement. */
+    private static final long ACKNOWLEDGEMENT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final Engine engine;
     private final long id;
-    private final SessionOptions options;
     private final ByteString nonce;
     private final SessionLiveness liveness;
-    private final NumberedCommands commands;
-    private final Dependents dependents = new Dependents(this::isOver);
-    private final AtomicLong aliveIndex;
+    private final CommandWindow<Sending> window;
+    private final Dependents dependents;
+    private long aliveIndex;
+    private long lastLargeResult;
+    private long sentAcknowledgement;
+    private boolean isAcknowledgementScheduled;
 
     /**
      * Creates the object of a session that was just opened.
      *
-     * @param seen gets the log index of each answer
-     * @param onState gets each change of state, in order. It is called under a lock, so it must only pass the change on
+     * @param onState gets the changes of state in the loop. It may be called by any task that asks for the state, so it must only pass them on
      */
-    ClusterSession(
-            SessionOpener.Opened opened,
-            RaftClient client,
-            SessionOptions options,
-            SessionRuntime runtime,
-            LongConsumer seen,
-            BiConsumer<ClusterSession, SessionState> onState) {
-        this.options = options;
+    ClusterSession(Engine engine, SessionOpener.Opened opened, BiConsumer<ClusterSession, SessionState> onState) {
+        this.engine = engine;
         this.id = opened.id();
         this.nonce = opened.nonce();
-        this.aliveIndex = new AtomicLong(opened.index());
+        this.aliveIndex = opened.index();
         this.liveness = new SessionLiveness(
-                runtime,
-                Durations.toNanos(options.ttl()),
+                engine.loop(),
+                engine.runtime(),
+                Durations.toNanos(engine.options().ttl()),
                 opened.sentNanos(),
-                options.keepAlive(),
+                engine.options().keepAlive(),
                 this::keepAlive,
                 state -> onState.accept(this, state));
-        this.commands = new NumberedCommands(this, client, options, runtime, seen);
+        this.window = new CommandWindow<>(CommandWindow.Limits.of(opened.maxResults()), this::isOver, engine::newQueue);
+        this.dependents = new Dependents(engine.loop(), this::isOver);
     }
 
     /**
@@ -65,32 +75,18 @@ public final class ClusterSession {
         return id != SessionOpener.NONE;
     }
 
-    /** Begins to send keep-alives and to watch the deadline. */
-    void start() {
-        liveness.start();
-    }
-
-    private CompletableFuture<?> keepAlive() {
-        return commands.keepAlive();
-    }
-
     public long id() {
         return id;
     }
 
     /** The index of the last entry at which the session certainly lived; 0 if the client uses another cluster since. */
     public long aliveIndex() {
-        return aliveIndex.get();
+        return aliveIndex;
     }
 
-    /** Notes that a command of this session was applied. */
-    void livedAt(long index) {
-        aliveIndex.accumulateAndGet(index, Math::max);
-    }
-
-    /** Ends it here, since the client uses another cluster from now on. */
+    /** Ends it here, since the client uses another cluster from now on. May be called from any thread. */
     public void endedWithItsCluster() {
-        aliveIndex.set(0);
+        engine.loop().run(() -> aliveIndex = 0);
         liveness.expired();
     }
 
@@ -102,8 +98,8 @@ public final class ClusterSession {
         return liveness;
     }
 
-    public NumberedCommands commands() {
-        return commands;
+    CommandWindow<Sending> window() {
+        return window;
     }
 
     /** Sends a command in this session, after those that are queued. */
@@ -114,39 +110,139 @@ public final class ClusterSession {
     /**
      * Sends a command in this session, after those that are queued.
      *
+     * @param retry not {@link Retry#ONCE}: a session recognizes duplicates
      * @param isWanted asked once, just before the command is first sent. If not, it fails as not applied
      */
-    // The outcome gets every failure.
-    @SuppressWarnings("FutureReturnValueIgnored")
     public CompletableFuture<Outcome> send(Operation operation, Retry retry, BooleanSupplier isWanted) {
-        if (retry == Retry.UNTIL_RESPONSE) {
-            return commands.settleInAnyCase(operation);
-        }
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        Executor caller = options.tracing().here();
-        commands.enterInTurn(operation.isUpkeep(), operation.valueBytes(), () -> true, sequence -> {
-            if (isOver() || !isWanted.getAsBoolean()) {
-                commands.abandon(sequence);
-                outcome.completeExceptionally(notApplied(operation.what()));
-                return;
-            }
-            caller.execute(() -> Futures.pass(
-                    () -> retry == Retry.UNTIL_KNOWN
-                            ? commands.settle(operation, sequence)
-                            : commands.send(operation, sequence, options.requestTimeout()),
-                    outcome));
-        });
-        return outcome;
+        Sending sending = new Sending(engine, operation, retry, this, isWanted);
+        engine.loop().run(sending::begin);
+        return sending.outcome();
     }
 
     /** Sends a command until it is applied or this session ends, even if the cluster rejects it at a limit. */
     public void insist(Operation operation) {
-        commands.insist(operation);
+        engine.loop().when(send(operation, Retry.UNTIL_RESPONSE), (outcome, failure) -> {
+            if (failure instanceof NotAppliedException && !(failure instanceof InvalidRequestException) && !isOver()) {
+                // The rejection is stored under the old number, so it needs a new one.
+                engine.loop().schedule(Sending.RETRIES.firstNanos(), () -> insist(operation));
+            }
+        });
+    }
+
+    /** The bytes of a command of this session. They acknowledge the results that the client has. */
+    byte[] encode(Command.Builder command, long sequence) {
+        sentAcknowledgement = Math.min(window.acknowledged(), sequence - 1);
+        return Proposer.encode(command, id, sequence, sentAcknowledgement);
+    }
+
+    /** Learns from the response to a command that was first sent at the given time. */
+    void responded(long sequence, ClientResponse.Applied applied, Result result, long sentNanos) {
+        engine.reads().seen(applied.index());
+        if (!result.hasError()) {
+            renewed(applied.index(), sentNanos);
+        } else if (result.getError().getCode() == Error.Code.SESSION_EXPIRED) {
+            liveness.expired();
+        }
+        if (applied.result().length > SMALL_RESULT_BYTES) {
+            lastLargeResult = Math.max(lastLargeResult, sequence);
+        }
+        if (lastLargeResult > sentAcknowledgement && !isAcknowledgementScheduled) {
+            isAcknowledgementScheduled = true;
+            engine.loop().schedule(ACKNOWLEDGEMENT_DELAY_NANOS, this::acknowledge);
+        }
+    }
+
+    private void renewed(long index, long sentNanos) {
+        liveness.confirmed(sentNanos);
+        aliveIndex = Math.max(aliveIndex, index);
+    }
+
+    private void acknowledge() {
+        isAcknowledgementScheduled = false;
+        if (Math.min(lastLargeResult, window.acknowledged()) > sentAcknowledgement && !isOver()) {
+            CompletableFuture<?> unused = keepAlive();
+        }
+    }
+
+    /**
+     * Sends a keep-alive, past the window and its queues. Its call lasts for the whole TTL, since even a late response renews the session from the time
+     * when it was sent.
+     *
+     * @return completed when it has ended or is overdue, so that the next one may follow
+     */
+    private CompletableFuture<?> keepAlive() {
+        Loop loop = engine.loop();
+        long sequence = window.numberOfKeepAlive();
+        long sentNanos = engine.runtime().nanoTime();
+        byte[] command = encode(Command.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance()), sequence);
+        Duration ttl = engine.options().ttl();
+        CompletableFuture<ClientResponse.Applied> call =
+                engine.proposer().propose(command, true, Retry.UNTIL_TIMEOUT, ttl);
+        Dependents.Dependent untilEnd = () -> engine.proposer().giveUp(call, end());
+        dependents.add(untilEnd);
+
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        long overdueNanos = Math.min(
+                Durations.toNanos(ttl) / 3, Durations.toNanos(engine.options().requestTimeout()));
+        Runnable cancelOverdue = loop.schedule(overdueNanos, () -> {
+            liveness.unansweredSince(sentNanos);
+            over.complete(null);
+        });
+        loop.when(call, (applied, failure) -> {
+            dependents.remove(untilEnd);
+            cancelOverdue.run();
+            if (failure == null) {
+                keptAlive(applied, sentNanos);
+            } else if (!Failures.isAnswered(failure)) {
+                liveness.unansweredSince(sentNanos);
+            }
+            over.complete(null);
+        });
+        return over;
+    }
+
+    private void keptAlive(ClientResponse.Applied applied, long sentNanos) {
+        engine.reads().seen(applied.index());
+        Result result = Wire.result(applied.result(), "keep session " + id + " alive");
+        Error.Code error = result.getError().getCode();
+        // Later commands acknowledge its number without waiting for it. The cluster renews the session before it looks
+        // at the number.
+        if (!result.hasError() || error == Error.Code.ALREADY_ACKNOWLEDGED) {
+            renewed(applied.index(), sentNanos);
+        } else if (error == Error.Code.SESSION_EXPIRED) {
+            liveness.expired();
+        }
+    }
+
+    /**
+     * Ends the session at the cluster, past the window and its queues.
+     *
+     * @return completed when the session has ended there; exceptionally if that is unknown after the timeout
+     */
+    CompletableFuture<?> closeAtCluster() {
+        Operation operation = Operation.upkeep(
+                "close session " + id, command -> command.setCloseSession(CloseSession.getDefaultInstance()));
+        long acknowledged = window.acknowledged();
+        Duration timeout = engine.options().requestTimeout();
+        return engine.loop()
+                .adopt(engine.proposer().send(operation, id, window.numberOfClose(), acknowledged, timeout))
+                .thenAccept(outcome -> {
+                    Error.Code error = outcome.result().getError().getCode();
+                    if (error != Error.Code.UNSPECIFIED && error != Error.Code.SESSION_EXPIRED) {
+                        throw new NotAppliedException(operation.what() + " was refused: " + error);
+                    }
+                });
     }
 
     /** Everything that ends when this session is lost or closed. */
     public Dependents dependents() {
         return dependents;
+    }
+
+    /** Notifies its commands and dependents that it is over. */
+    void endAll() {
+        window.end();
+        dependents.endAll();
     }
 
     /** Whether it is lost or closed. */

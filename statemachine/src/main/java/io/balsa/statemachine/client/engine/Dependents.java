@@ -1,12 +1,11 @@
 package io.balsa.statemachine.client.engine;
 
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** The requests and waits that end with a session. Tells each of them once when the session ends. Thread-safe. */
+/** The requests and waits that end with a session. The loop notifies each of them once when the session ends. */
 public final class Dependents {
     /** A request or wait that ends with a session. */
     public interface Dependent {
@@ -17,38 +16,45 @@ public final class Dependents {
         default void sessionLost() {}
     }
 
+    private final Loop loop;
     private final BooleanSupplier isOver;
-    private final Set<Dependent> all = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<Dependent> all = new LinkedHashSet<>();
 
     /** @param isOver whether the session has ended; stays true */
-    public Dependents(BooleanSupplier isOver) {
+    Dependents(Loop loop, BooleanSupplier isOver) {
+        this.loop = loop;
         this.isOver = isOver;
     }
 
     /**
-     * Adds a dependent, unless the session has ended.
+     * Adds a dependent, unless the session has ended. Only in the loop.
      *
      * @return false if the session has ended; then the dependent is not called
      */
     public boolean tryAdd(Dependent dependent) {
-        all.add(dependent);
-        // Added before the check: if the session ends in between, either this check or endAll notices it.
-        return !isOver.getAsBoolean() || !all.remove(dependent);
-    }
-
-    /** Adds a dependent. If the session has ended, the dependent is called at once. */
-    public void add(Dependent dependent) {
-        if (!tryAdd(dependent)) {
-            dependent.sessionEnded();
+        if (isOver.getAsBoolean()) {
+            return false;
         }
+        all.add(dependent);
+        return true;
     }
 
+    /** Adds a dependent, from any thread. If the session has ended, the dependent is notified instead. */
+    public void add(Dependent dependent) {
+        loop.run(() -> {
+            if (!tryAdd(dependent)) {
+                dependent.sessionEnded();
+            }
+        });
+    }
+
+    /** Removes a dependent, from any thread. */
     public void remove(Dependent dependent) {
-        all.remove(dependent);
+        loop.run(() -> all.remove(dependent));
     }
 
-    /** Calls all dependents at the end of the session. */
-    public void endAll() {
+    /** Notifies all dependents at the end of the session. */
+    void endAll() {
         for (Dependent dependent : all()) {
             if (all.remove(dependent)) {
                 dependent.sessionEnded();
@@ -56,10 +62,8 @@ public final class Dependents {
         }
     }
 
-    /** A copy of the present dependents. */
+    /** A copy of the current dependents. Only in the loop. */
     public List<Dependent> all() {
-        synchronized (all) {
-            return List.copyOf(all);
-        }
+        return List.copyOf(all);
     }
 }

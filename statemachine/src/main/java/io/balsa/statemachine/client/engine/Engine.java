@@ -16,15 +16,20 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** What the features of one client share: its loop, its sessions at the cluster, its commands and its reads. */
+/**
+ * What the features of one client share: its loop, its sessions at the cluster, its commands and its reads. Requests may begin on any thread, and
+ * their futures complete in the loop.
+ */
 public final class Engine {
     private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -32,35 +37,89 @@ public final class Engine {
     private final SessionOptions options;
     private final SessionRuntime runtime;
     private final Loop loop;
+    private final Proposer proposer;
     private final SessionReads reads;
     private final SessionSuccession sessions;
-    private final SessionCommands commands;
+    private final Sender commands;
     private final StateListeners listeners;
-    private final AtomicBoolean ended = new AtomicBoolean();
-    private final Dependents dependents = new Dependents(ended::get);
+    private final Dependents dependents;
     private final WaitLimit waits = new WaitLimit();
     private final AtomicLong lastHolder = new AtomicLong();
+    /** Set by the caller of {@code close}. Requests that were enqueued before it are still sent. */
+    private final AtomicBoolean ended = new AtomicBoolean();
+    /** Set when the loop has come to the close. */
+    private boolean hasEnded;
 
-    /** @param restore see {@link SessionSuccession} */
+    /**
+     * Creates a client, which does nothing until it is {@linkplain #start started}.
+     *
+     * @param explanation adds details to the reason why no session could be opened
+     * @param opened the first session, or {@link SessionOpener#notYet}
+     */
     public Engine(
             RaftClient client,
             SessionOptions options,
             SessionRuntime runtime,
             UnaryOperator<String> explanation,
             SessionOpener.Opened opened,
-            boolean opensOnDemand,
-            BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore) {
+            boolean opensOnDemand) {
         this.opensOnDemand = opensOnDemand;
         this.options = options;
         this.runtime = runtime;
         this.loop = new Loop(runtime);
-        this.reads = new SessionReads(client, options.requestTimeout(), !opensOnDemand);
-        this.listeners = new StateListeners(runtime.events());
-        this.sessions = new SessionSuccession(
-                opened, client, options, runtime, reads, listeners, explanation, restore, this::tellOfLoss);
-        this.commands = opensOnDemand
-                ? new SingleCommands(client, reads, this, sessions, runtime, options.requestTimeout())
-                : new SessionCommands(this, sessions, runtime, options.requestTimeout());
+        this.proposer = new Proposer(client, runtime);
+        this.dependents = new Dependents(loop, this::hasEnded);
+        this.reads = new SessionReads(this, client, !opensOnDemand);
+        this.listeners = new StateListeners(loop, runtime.events());
+        this.commands = new Sender(this);
+        this.sessions = new SessionSuccession(this, opened, explanation);
+    }
+
+    /**
+     * Begins to keep the session alive, or to open it in the background.
+     *
+     * @param restore registers the services again in a new session. It also gets the ids of lost sessions that still exist at the cluster
+     */
+    public void start(BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore) {
+        loop.run(() -> {
+            sessions.start(restore);
+            if (!opensOnDemand && !sessions.wasOpen()) {
+                sessions.reopen();
+            }
+        });
+    }
+
+    /** Runs a task in the loop, in the trace of the caller. */
+    public void enqueue(Runnable task) {
+        Executor caller = options.tracing().here();
+        loop.run(() -> caller.execute(task));
+    }
+
+    /** Starts a request in the loop, in the trace of the caller. */
+    public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
+        if (loop.inLoop()) {
+            return Futures.begin(request);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        enqueue(() -> Futures.pass(request, result));
+        return result;
+    }
+
+    /** Whether the session at the cluster is opened only when a command needs it. */
+    boolean opensOnDemand() {
+        return opensOnDemand;
+    }
+
+    public Proposer proposer() {
+        return proposer;
+    }
+
+    SessionReads reads() {
+        return reads;
+    }
+
+    <T extends CallQueue.Entry> CallQueue<T> newQueue() {
+        return new CallQueue<>(loop, runtime, options.requestTimeout());
     }
 
     /** The loop that owns the state of this client. */
@@ -94,13 +153,41 @@ public final class Engine {
         return ended.compareAndSet(false, true);
     }
 
-    private void tellOfLoss() {
-        for (Dependents.Dependent dependent : dependents.all()) {
-            dependent.sessionLost();
-        }
+    /** Whether a request of the calling thread comes after the close. */
+    boolean rejectsCalls() {
+        return loop.inLoop() ? hasEnded : ended.get();
     }
 
-    public SessionCommands commands() {
+    /** Whether the loop has closed the client. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Completed when the releases of this client have their responses, or have failed. */
+    public CompletableFuture<Void> released() {
+        return loop.call(commands::released);
+    }
+
+    /**
+     * Ends everything that depends on the client, after {@link #markClosed}.
+     *
+     * @param atTheCluster whether to end the session there too; otherwise it expires
+     * @return completed normally when that is done or has failed
+     */
+    public CompletableFuture<?> end(boolean atTheCluster) {
+        return call(() -> {
+            hasEnded = true;
+            CompletableFuture<?> end = sessions.close(atTheCluster);
+            commands.withoutSession().end();
+            reads.end();
+            dependents.endAll();
+            listeners.announce(SessionState.CLOSED);
+            // After the tasks that fail the commands which were cut off.
+            return loop.adopt(end);
+        });
+    }
+
+    public Sender commands() {
         return commands;
     }
 
@@ -153,11 +240,11 @@ public final class Engine {
 
     /** Reads the present state. {@code SESSION} reads see everything that this session has seen. */
     public CompletableFuture<Answer> read(ReadConsistency consistency, Consumer<Query.Builder> query, String what) {
-        if (ended.get()) {
+        if (rejectsCalls()) {
             return CompletableFuture.failedFuture(closed(what));
         }
         return opensOnDemand || sessions.wasOpen()
-                ? reads.read(consistency, query, what)
+                ? reads.read(consistency, query, options.requestTimeout(), what)
                 : EarlyRead.start(
                         this,
                         query,
@@ -179,7 +266,7 @@ public final class Engine {
     /** Waits for an answer; see {@link SessionReads#await}. */
     public CompletableFuture<Optional<Answer>> await(
             ReadConsistency consistency, long minIndex, Consumer<Query.Builder> query, Duration timeout, String what) {
-        if (ended.get()) {
+        if (rejectsCalls()) {
             return CompletableFuture.failedFuture(closed(what));
         }
         return opensOnDemand || sessions.wasOpen()

@@ -81,6 +81,11 @@ public final class Loop implements Executor {
         future.whenComplete((value, failure) -> execute(() -> action.accept(value, Futures.unwrap(failure))));
     }
 
+    /** A copy of a future whose continuations run in the loop, if the loop adds them. */
+    public <T> CompletableFuture<T> adopt(CompletableFuture<T> future) {
+        return Futures.handOver(future, this);
+    }
+
     /**
      * Runs a task after a delay, unless the client is closed before.
      *

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * @param isUpkeep whether it keeps the session or a lock alive, or only gives something back. Such commands have their own
  *     limits in client and servers
  * @param isGivingBack whether it only gives something back. A session that is detached waits for its answer
- * @param valueBytes the size of its value, which counts for the limit of {@link CommandWindow}; 0 for small commands
+ * @param valueBytes the size of its value, which counts for {@link Capacity} and {@link CommandWindow}; 0 for small commands
  */
 public record Operation(
         String what, Consumer<Command.Builder> fill, boolean isUpkeep, boolean isGivingBack, int valueBytes) {
@@ -36,6 +36,13 @@ public record Operation(
     /** A command that only gives something back, such as a lock. */
     public static Operation givingBack(String what, Consumer<Command.Builder> fill) {
         return new Operation(what, fill, true, true, 0);
+    }
+
+    /** The command, still without its session and number. */
+    Command.Builder build() {
+        Command.Builder command = Command.newBuilder();
+        fill.accept(command);
+        return command;
     }
 
     /** Why the command is invalid; empty if it is valid. */

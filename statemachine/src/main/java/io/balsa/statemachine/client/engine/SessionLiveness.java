@@ -5,6 +5,7 @@ import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.SessionState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -15,9 +16,10 @@ import java.util.function.Supplier;
  * that command was sent, and ends a little earlier, since the clocks may differ. The time for which the machine was
  * suspended counts too. So the session ends here before it ends at the cluster. A client that is paused between a check and
  * its next step can still be wrong; only a fencing token protects against that.
+ *
+ * <p>Owned by the loop, but state and deadline can be read from any thread: a holder must learn of its loss even if the loop is late. Whoever finds the
+ * deadline passed marks the session as lost, so that no later response can revive it.
  */
-// A keep-alive that fails is followed by another.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class SessionLiveness {
     /** After a failed keep-alive, the next one follows after this part of the time to live. */
     private static final long RETRY_DIVISOR = 20;
@@ -27,31 +29,36 @@ public final class SessionLiveness {
 
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private final Loop loop;
     private final SessionRuntime runtime;
     private final long ttlNanos;
     private final boolean keepAlive;
     private final Supplier<CompletableFuture<?>> sender;
     private final Consumer<SessionState> onState;
+    private final AtomicReference<SessionState> state = new AtomicReference<>(SessionState.CONNECTED);
+    /** Written only by the loop. */
+    private volatile long confirmedNanos;
 
-    private long confirmedNanos;
+    private SessionState reported = SessionState.CONNECTED;
     private long attemptedNanos;
     private boolean sending;
     private Runnable cancelNext = () -> {};
-    private SessionState state = SessionState.CONNECTED;
 
     /**
      * @param confirmedNanos the monotonic clock before the command that opened the session was sent
      * @param keepAlive whether to send keep-alives
      * @param sender sends a keep-alive
-     * @param onState gets each change of state, in order. It is called under a lock, so it must only pass the change on
+     * @param onState gets each change of state in the loop, in order
      */
-    public SessionLiveness(
+    SessionLiveness(
+            Loop loop,
             SessionRuntime runtime,
             long ttlNanos,
             long confirmedNanos,
             boolean keepAlive,
             Supplier<CompletableFuture<?>> sender,
             Consumer<SessionState> onState) {
+        this.loop = loop;
         this.runtime = runtime;
         this.ttlNanos = ttlNanos;
         this.confirmedNanos = confirmedNanos;
@@ -61,48 +68,57 @@ public final class SessionLiveness {
         this.onState = onState;
     }
 
-    public synchronized void start() {
+    /** Begins to send keep-alives and to watch the deadline. */
+    void start() {
         reschedule();
     }
 
-    public synchronized SessionState state() {
-        // The timer may be late, but this method must not return an outdated state.
-        if (!state.isFinal() && restNanos() <= 0) {
-            move(SessionState.LOST);
+    /** The current state. May be called from any thread. */
+    public SessionState state() {
+        if (!state.get().isFinal() && restNanos() <= 0) {
+            expired();
         }
-        return state;
+        SessionState current = state.get();
+        if (current.isFinal() && loop.inLoop()) {
+            // The thread that has found the loss may not have enqueued its report yet, and the loop must not act on an
+            // unreported loss.
+            report();
+        }
+        return current;
     }
 
-    /** The time for which the session certainly lives. */
-    public synchronized long remainingNanos() {
-        return state.isFinal() ? 0 : Math.max(0, restNanos());
+    /** The time for which the session certainly lives. May be called from any thread. */
+    public long remainingNanos() {
+        return state.get().isFinal() ? 0 : Math.max(0, restNanos());
     }
 
     /** Reports that a command was applied which was sent at this time. */
-    public synchronized void confirmed(long sentNanos) {
-        if (state.isFinal()) {
-            return;
-        }
+    void confirmed(long sentNanos) {
         if (sentNanos - confirmedNanos > 0) {
             confirmedNanos = sentNanos;
         }
-        if (state() == SessionState.SUSPENDED) {
+        if (state.get() == SessionState.SUSPENDED && state() == SessionState.SUSPENDED) {
             move(SessionState.CONNECTED);
         }
     }
 
     /** Reports that a command got no valid answer. */
-    public synchronized void unanswered() {
+    void unanswered() {
         if (state() == SessionState.CONNECTED) {
             move(SessionState.SUSPENDED);
         }
     }
 
-    /** Reports that the cluster has ended the session. */
-    public synchronized void expired() {
-        if (!state.isFinal()) {
-            move(SessionState.LOST);
+    /** Like {@link #unanswered}, unless a command that was sent since then has renewed the session. */
+    void unansweredSince(long sentNanos) {
+        if (sentNanos - confirmedNanos > 0) {
+            unanswered();
         }
+    }
+
+    /** Reports that the session has ended at the cluster, or may have. May be called from any thread. */
+    void expired() {
+        move(SessionState.LOST);
     }
 
     /**
@@ -110,46 +126,27 @@ public final class SessionLiveness {
      *
      * @return whether it was alive
      */
-    public synchronized boolean close() {
-        if (state().isFinal()) {
-            return false;
-        }
-        move(SessionState.CLOSED);
-        return true;
-    }
-
-    /** Runs an action with the present state. No change happens during the action. */
-    synchronized void withState(Consumer<SessionState> action) {
-        action.accept(state());
+    boolean close() {
+        return !state().isFinal() && move(SessionState.CLOSED);
     }
 
     private void check() {
-        if (isKeepAliveDue()) {
-            // Outside of the lock, since the continuations of other commands may ask for the remaining time.
-            sender.get().whenComplete((done, failure) -> sent());
-        }
-    }
-
-    private synchronized boolean isKeepAliveDue() {
         if (state().isFinal()) {
-            return false;
+            return;
         }
-        boolean isDue = keepAlive && !sending && nanosUntilKeepAlive() <= 0;
-        if (isDue) {
+        if (keepAlive && !sending && nanosUntilKeepAlive() <= 0) {
             sending = true;
             attemptedNanos = runtime.nanoTime();
+            loop.when(sender.get(), (done, failure) -> {
+                sending = false;
+                reschedule();
+            });
         }
-        reschedule();
-        return isDue;
-    }
-
-    private synchronized void sent() {
-        sending = false;
         reschedule();
     }
 
     private void reschedule() {
-        if (state.isFinal()) {
+        if (state.get().isFinal()) {
             return;
         }
         cancelNext.run();
@@ -157,15 +154,27 @@ public final class SessionLiveness {
         if (keepAlive && !sending) {
             delay = Math.min(delay, nanosUntilKeepAlive());
         }
-        cancelNext = runtime.schedule(Math.max(delay, SHORTEST_PAUSE_NANOS), this::check);
+        cancelNext = loop.schedule(Math.max(delay, SHORTEST_PAUSE_NANOS), this::check);
     }
 
-    private void move(SessionState newState) {
-        state = newState;
-        if (newState.isFinal()) {
-            cancelNext.run();
+    /** Changes the state, unless it is final. */
+    private boolean move(SessionState next) {
+        if (state.getAndUpdate(current -> current.isFinal() ? current : next).isFinal()) {
+            return false;
         }
-        onState.accept(newState);
+        loop.run(this::report);
+        return true;
+    }
+
+    private void report() {
+        SessionState current = state.get();
+        if (current != reported) {
+            reported = current;
+            if (current.isFinal()) {
+                cancelNext.run();
+            }
+            onState.accept(current);
+        }
     }
 
     /** The time for which the session certainly lives; 0 or negative if it may have ended. */

@@ -3,13 +3,9 @@ package io.balsa.statemachine.client.engine;
 import com.google.protobuf.ByteString;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.ClientResponse;
-import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.client.wire.Failures;
-import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
-import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -19,11 +15,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Opens sessions at the cluster. */
+/** Opens sessions at the cluster. It has no state, and completes its futures on any thread. */
 public final class SessionOpener {
     /** The id before the first session is open. */
     public static final long NONE = 0;
 
+    private static final int MIN_RESULTS = (int) StateLimit.SESSION_RESULTS.value();
     private static final int NONCE_BYTES = 16;
     private static final String OPEN = "open a session";
 
@@ -33,7 +30,7 @@ public final class SessionOpener {
     /** After this number of slow answers, further requests are useless. */
     private static final int MAX_RENEWALS = 4;
 
-    private final RaftClient client;
+    private final Proposer proposer;
     private final SessionOptions options;
     private final SessionRuntime runtime;
     private final Duration timeout;
@@ -44,12 +41,18 @@ public final class SessionOpener {
      * @param nonce the random bytes that identify the request to open it
      * @param index the log index of the answer
      * @param sentNanos the monotonic clock just before the request was sent
+     * @param maxResults how many of its results the cluster stores
      */
-    public record Opened(long id, ByteString nonce, long index, long sentNanos) {}
+    public record Opened(long id, ByteString nonce, long index, long sentNanos, int maxResults) {
+        /** A session with the limit that all versions have. */
+        public Opened(long id, ByteString nonce, long index, long sentNanos) {
+            this(id, nonce, index, sentNanos, MIN_RESULTS);
+        }
+    }
 
     /** @param timeout how long to wait until a session is open */
-    public SessionOpener(RaftClient client, SessionOptions options, SessionRuntime runtime, Duration timeout) {
-        this.client = client;
+    public SessionOpener(Proposer proposer, SessionOptions options, SessionRuntime runtime, Duration timeout) {
+        this.proposer = proposer;
         this.options = options;
         this.runtime = runtime;
         this.timeout = timeout;
@@ -71,7 +74,7 @@ public final class SessionOpener {
      */
     public Opened notYet() {
         Opened none = new Opened(NONE, newNonce(), 0, runtime.nanoTime());
-        refusal(command(none.nonce())).ifPresent(refusal -> {
+        operation(none.nonce()).refusal().ifPresent(refusal -> {
             throw refusal;
         });
         return none;
@@ -86,12 +89,8 @@ public final class SessionOpener {
                 .build();
     }
 
-    private Command.Builder command(ByteString nonce) {
-        return Command.newBuilder().setOpenSession(request(nonce));
-    }
-
-    private static Optional<InvalidRequestException> refusal(Command.Builder command) {
-        return RequestChecks.command(OPEN, checked -> checked.mergeFrom(command.buildPartial()));
+    private Operation operation(ByteString nonce) {
+        return new Operation(OPEN, command -> command.setOpenSession(request(nonce)));
     }
 
     /**
@@ -102,24 +101,22 @@ public final class SessionOpener {
      * from that request.
      */
     public CompletableFuture<Opened> open(ByteString nonce) {
-        Command.Builder command = command(nonce);
-        Optional<InvalidRequestException> refusal = refusal(command);
+        Optional<InvalidRequestException> refusal = operation(nonce).refusal();
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }
-        byte[] bytes =
-                command.setVersion(FormatVersions.neededBy(command)).build().toByteArray();
         long deadlineNanos = runtime.nanoTime() + Durations.toNanos(timeout);
-        return ask(bytes, nonce, timeout).thenCompose(opened -> renewed(opened, bytes, deadlineNanos, MAX_RENEWALS));
+        return ask(nonce, timeout).thenCompose(opened -> renewed(opened, deadlineNanos, MAX_RENEWALS));
     }
 
-    private CompletableFuture<Opened> ask(byte[] command, ByteString nonce, Duration bound) {
-        long sentNanos = runtime.nanoTime();
-        return client.propose(command, bound, true).handle((applied, failure) -> {
+    private CompletableFuture<Opened> ask(ByteString nonce, Duration bound) {
+        return proposer.send(operation(nonce), NONE, 0, 0, bound).handle((outcome, failure) -> {
             if (failure != null) {
                 throw Failures.ofOpening(OPEN, failure);
             }
-            return new Opened(idOf(applied), nonce, applied.index(), sentNanos);
+            long id = idOf(outcome.result());
+            int maxResults = Math.max(outcome.result().getSessionOpened().getMaxResults(), MIN_RESULTS);
+            return new Opened(id, nonce, outcome.index(), outcome.sentNanos(), maxResults);
         });
     }
 
@@ -130,7 +127,7 @@ public final class SessionOpener {
      */
     // The inner future is returned.
     @SuppressWarnings("FutureReturnValueIgnored")
-    private CompletableFuture<Opened> renewed(Opened opened, byte[] command, long deadlineNanos, int renewals) {
+    private CompletableFuture<Opened> renewed(Opened opened, long deadlineNanos, int renewals) {
         // The clock is read once: a pause of this process between two readings would look like a slow cluster.
         long ageNanos = runtime.nanosSince(opened.sentNanos());
         boolean isAlive = ageNanos < Durations.toNanos(options.ttl());
@@ -140,10 +137,10 @@ public final class SessionOpener {
         if (isFresh || restNanos <= 0 || renewals == 0) {
             return isAlive ? CompletableFuture.completedFuture(opened) : CompletableFuture.failedFuture(tooSlow());
         }
-        return ask(command, opened.nonce(), Durations.atLeastOneMilli(Duration.ofNanos(restNanos)))
+        return ask(opened.nonce(), Durations.atLeastOneMilli(Duration.ofNanos(restNanos)))
                 .handle((again, failure) -> {
                     if (failure == null) {
-                        return renewed(again, command, deadlineNanos, renewals - 1);
+                        return renewed(again, deadlineNanos, renewals - 1);
                     }
                     return isAlive(opened)
                             ? CompletableFuture.completedFuture(opened)
@@ -162,8 +159,7 @@ public final class SessionOpener {
                         + options.ttl() + "; set a longer time to live");
     }
 
-    private static long idOf(ClientResponse.Applied applied) {
-        Result result = Wire.result(applied.result(), OPEN);
+    private static long idOf(Result result) {
         if (result.hasError()) {
             throw Failures.ofRefusal(OPEN, result.getError());
         }

@@ -2,6 +2,7 @@ package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
@@ -15,22 +16,31 @@ import io.balsa.statemachine.session.InvalidRequestException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Reads the state of the cluster, and stores the highest log index that the application has seen. Reads need no session at
- * the cluster, so they continue after a lost session. Thread-safe.
+ * the cluster, so they continue after a lost session. Reads beyond those in flight queue in order.
+ *
+ * <p>Requests may begin on any thread. The loop owns the state, and completes the futures.
  */
-public final class SessionReads {
+final class SessionReads {
+    private static final int MAX_IN_FLIGHT = 4_096;
+
+    private final Engine engine;
+    private final Loop loop;
     private final RaftClient client;
     private final Duration requestTimeout;
     private final boolean localNeverOlder;
-    private final AtomicBoolean isChecking = new AtomicBoolean();
-    // Written under the lock of this object.
+    private final Capacity capacity = new Capacity("reads");
+    private final CallQueue<Read> queue;
+    private int inFlight;
+    private boolean isChecking;
+    private long readIndex;
+    // Written only by the loop.
     private volatile long seenIndex;
-    private volatile long readIndex;
     private volatile int history;
 
     /** What the client had seen when it sent a request. */
@@ -40,24 +50,29 @@ public final class SessionReads {
      * @param localNeverOlder whether a local read waits for a server that has everything that this client has read. Otherwise
      *     the first server answers with what it has
      */
-    public SessionReads(RaftClient client, Duration requestTimeout, boolean localNeverOlder) {
+    SessionReads(Engine engine, RaftClient client, boolean localNeverOlder) {
+        this.engine = engine;
+        this.loop = engine.loop();
         this.client = client;
         this.localNeverOlder = localNeverOlder;
-        this.requestTimeout = requestTimeout;
+        this.requestTimeout = engine.options().requestTimeout();
+        this.queue = engine.newQueue();
     }
 
     /** The highest log index of all answers. */
-    public long seenIndex() {
+    long seenIndex() {
         return seenIndex;
     }
 
     /** Reports the log index of an answer. */
-    synchronized void seen(long index) {
-        seenIndex = Math.max(seenIndex, index);
+    void seen(long index) {
+        if (index > seenIndex) {
+            seenIndex = index;
+        }
     }
 
     /** Called before a request is sent, for {@link #applied}. */
-    synchronized Before before() {
+    Before before() {
         return new Before(history, seenIndex);
     }
 
@@ -71,7 +86,7 @@ public final class SessionReads {
     }
 
     /** The sender of a request knows that its answer can't have an index below the lowest one, unless the log began anew. */
-    private synchronized void notBelow(long lowest, long index, Before before) {
+    private void notBelow(long lowest, long index, Before before) {
         // If another answer has shown it already, the indexes seen since then are valid.
         if (index < lowest && history == before.history()) {
             readIndex = 0;
@@ -82,7 +97,7 @@ public final class SessionReads {
     }
 
     /** Changes when earlier log indexes become invalid. */
-    public int history() {
+    int history() {
         return history;
     }
 
@@ -92,30 +107,32 @@ public final class SessionReads {
      *
      * @return the index of the leader
      */
-    public CompletableFuture<Long> checkHistory(String what) {
-        Before before = before();
+    CompletableFuture<Long> checkHistory(String what) {
         byte[] query = Wire.query(builder -> builder.setGetSession(GetSession.getDefaultInstance()));
-        return client.read(ReadConsistency.LINEARIZABLE, 0, query, requestTimeout)
-                .handle((answer, failure) -> {
-                    if (failure != null) {
-                        throw Failures.ofRead(what, failure);
-                    }
-                    notBelow(before.seenIndex(), answer.appliedIndex(), before);
-                    return answer.appliedIndex();
-                });
+        return engine.call(() -> {
+            Before before = before();
+            return loop.adopt(client.read(ReadConsistency.LINEARIZABLE, 0, query, requestTimeout))
+                    .handle((answer, failure) -> {
+                        if (failure != null) {
+                            throw Failures.ofRead(what, failure);
+                        }
+                        notBelow(before.seenIndex(), answer.appliedIndex(), before);
+                        return answer.appliedIndex();
+                    });
+        });
     }
 
     /** After a read that no server could answer in time: perhaps it waited for an index of an earlier log. */
-    // A failed check is repeated after the next read that fails.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void checkHistoryOnce(String what) {
-        if (isChecking.compareAndSet(false, true)) {
-            checkHistory(what).whenComplete((checked, failure) -> isChecking.set(false));
+        if (!isChecking) {
+            isChecking = true;
+            // A failed check is repeated after the next read that fails.
+            loop.when(checkHistory(what), (checked, failure) -> isChecking = false);
         }
     }
 
     /** Asks one server for its status. */
-    public CompletableFuture<NodeStatus> status(String address) {
+    CompletableFuture<NodeStatus> status(String address) {
         return client.status(address, requestTimeout).handle((status, failure) -> {
             if (failure != null) {
                 throw Failures.ofRead("status of " + address, failure);
@@ -124,35 +141,114 @@ public final class SessionReads {
         });
     }
 
-    /** Reads the present state. {@code SESSION} reads see everything that this session has seen. */
-    public CompletableFuture<Answer> read(ReadConsistency consistency, Consumer<Query.Builder> query, String what) {
-        return read(consistency, query, requestTimeout, what);
-    }
-
-    /** Like the other {@code read}, with its own timeout. */
-    public CompletableFuture<Answer> read(
-            ReadConsistency consistency, Consumer<Query.Builder> query, Duration timeout, String what) {
+    /** Reads the current state. {@code SESSION} reads see everything that this session has seen. */
+    CompletableFuture<Answer> read(
+            ReadConsistency consistency, Consumer<Query.Builder> fill, Duration timeout, String what) {
+        Query.Builder query = Query.newBuilder();
+        fill.accept(query);
         Optional<InvalidRequestException> refusal = RequestChecks.query(what, query);
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }
-        byte[] bytes = Wire.query(
-                consistency == ReadConsistency.LOCAL ? query.andThen(builder -> builder.setMayBeOld(true)) : query);
-        long minIndex = consistency == ReadConsistency.SESSION ? seenIndex : 0;
-        Before before = before();
-        CompletableFuture<ClientResponse.Answer> answered = client.read(consistency, minIndex, bytes, timeout);
-        if (consistency == ReadConsistency.LOCAL && localNeverOlder) {
-            answered = answered.thenCompose(answer -> neverBackwards(answer, bytes));
+        if (consistency == ReadConsistency.LOCAL) {
+            query.setMayBeOld(true);
         }
-        return answered.handle((answer, failure) -> {
-            if (failure != null) {
+        Read read = new Read(consistency, Wire.query(query), timeout, what);
+        if (!capacity.tryAcquire(read.query.length)) {
+            return CompletableFuture.failedFuture(capacity.rejection(what));
+        }
+        loop.run(read::begin);
+        return read.result;
+    }
+
+    /** Fails the reads that were not sent, when the client is closed. */
+    void end() {
+        queue.drain(read -> true, read -> read.fail(engine.closed(read.what)));
+    }
+
+    /** One read that a server answers at once. */
+    private final class Read extends CallQueue.Entry {
+        private final ReadConsistency consistency;
+        private final byte[] query;
+        private final Duration timeout;
+        private final String what;
+        private final Executor caller = engine.options().tracing().here();
+        private final CompletableFuture<Answer> result = new CompletableFuture<>();
+        private long minIndex;
+        private Before before;
+        private boolean isRepeated;
+
+        Read(ReadConsistency consistency, byte[] query, Duration timeout, String what) {
+            this.consistency = consistency;
+            this.query = query;
+            this.timeout = timeout;
+            this.what = what;
+        }
+
+        void begin() {
+            if (engine.hasEnded()) {
+                fail(engine.closed(what));
+            } else if (inFlight < MAX_IN_FLIGHT && queue.isEmpty()) {
+                send(timeout);
+            } else {
+                sinceNanos = engine.runtime().nanoTime();
+                queue.add(this);
+            }
+        }
+
+        void sendQueued() {
+            send(Durations.atLeastOneMilli(
+                    requestTimeout.minusNanos(engine.runtime().nanoTime() - sinceNanos)));
+        }
+
+        private void send(Duration rest) {
+            inFlight++;
+            before = before();
+            minIndex = consistency == ReadConsistency.SESSION ? seenIndex : 0;
+            caller.execute(() -> loop.when(client.read(consistency, minIndex, query, rest), this::responded));
+        }
+
+        private void responded(ClientResponse.Answer answer, Throwable failure) {
+            boolean mayBeOlder = consistency == ReadConsistency.LOCAL && localNeverOlder && !isRepeated;
+            if (failure == null && mayBeOlder && answer.appliedIndex() < readIndex) {
+                // This server is behind an earlier answer, and later reads must never show an older state.
+                isRepeated = true;
+                loop.when(client.read(ReadConsistency.SESSION, readIndex, query, requestTimeout), this::responded);
+                return;
+            }
+            inFlight--;
+            if (failure == null) {
+                queue.progressed();
+                succeed(answer);
+            } else {
                 if (minIndex > 0) {
                     checkHistoryOnce(what);
                 }
-                throw Failures.ofRead(what, failure);
+                fail(Failures.ofRead(what, failure));
             }
-            return parsed(answer, consistency, before, what);
-        });
+            queue.drain(next -> inFlight < MAX_IN_FLIGHT, Read::sendQueued);
+        }
+
+        private void succeed(ClientResponse.Answer answer) {
+            note(answer, consistency, before);
+            try {
+                Answer parsed = parsed(answer, what);
+                capacity.release(query.length);
+                result.complete(parsed);
+            } catch (RequestException rejection) {
+                fail(rejection);
+            }
+        }
+
+        @Override
+        void timedOut() {
+            fail(CallQueue.stuck(what));
+        }
+
+        void fail(RequestException failure) {
+            capacity.release(query.length);
+            result.completeExceptionally(failure);
+        }
     }
 
     /**
@@ -161,20 +257,24 @@ public final class SessionReads {
      * @param minIndex for {@code SESSION} reads: the lowest log index of the answer
      * @return empty if there was no answer in time
      */
-    public CompletableFuture<Optional<Answer>> await(
+    CompletableFuture<Optional<Answer>> await(
             ReadConsistency consistency, long minIndex, Consumer<Query.Builder> query, Duration timeout, String what) {
         Optional<InvalidRequestException> refusal = RequestChecks.query(what, query);
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }
-        Before before = before();
-        return client.await(consistency, minIndex, Wire.query(query), Durations.atLeastOneMilli(timeout))
-                .handle((answer, failure) -> {
-                    if (failure != null) {
-                        throw Failures.ofRead(what, failure);
-                    }
-                    return answer.map(there -> parsed(there, consistency, before, what));
-                });
+        byte[] bytes = Wire.query(query);
+        return engine.call(() -> {
+            Before before = before();
+            return loop.adopt(client.await(consistency, minIndex, bytes, Durations.atLeastOneMilli(timeout)))
+                    .handle((answer, failure) -> {
+                        if (failure != null) {
+                            throw Failures.ofRead(what, failure);
+                        }
+                        answer.ifPresent(there -> note(there, consistency, before));
+                        return answer.map(there -> parsed(there, what));
+                    });
+        });
     }
 
     /**
@@ -186,7 +286,7 @@ public final class SessionReads {
      */
     // The future that is returned ends with the call.
     @SuppressWarnings("FutureReturnValueIgnored")
-    public CompletableFuture<Optional<Answer>> watch(
+    CompletableFuture<Optional<Answer>> watch(
             long minIndex,
             Consumer<Query.Builder> query,
             Duration timeout,
@@ -198,7 +298,7 @@ public final class SessionReads {
         }
         CompletableFuture<Optional<ClientResponse.Answer>> call =
                 client.watch(ReadConsistency.SESSION, minIndex, Wire.query(query), timeout, answers);
-        CompletableFuture<Optional<Answer>> last = call.handle((answer, failure) -> {
+        CompletableFuture<Optional<Answer>> last = loop.adopt(call).handle((answer, failure) -> {
             if (failure != null) {
                 throw Failures.ofRead(what, failure);
             }
@@ -213,30 +313,21 @@ public final class SessionReads {
     }
 
     /** Reads an answer to a watch, and notes its log index. */
-    public Answer read(ClientResponse.Answer answer, String what) {
-        return parsed(answer, ReadConsistency.SESSION, before(), what);
+    Answer read(ClientResponse.Answer answer, String what) {
+        loop.run(() -> note(answer, ReadConsistency.SESSION, before()));
+        return parsed(answer, what);
     }
 
-    private Answer parsed(ClientResponse.Answer answer, ReadConsistency consistency, Before before, String what) {
-        synchronized (this) {
-            notBelow(
-                    consistency == ReadConsistency.LINEARIZABLE ? before.seenIndex() : 0,
-                    answer.appliedIndex(),
-                    before);
-            readIndex = Math.max(readIndex, answer.appliedIndex());
-        }
+    private void note(ClientResponse.Answer answer, ReadConsistency consistency, Before before) {
+        notBelow(consistency == ReadConsistency.LINEARIZABLE ? before.seenIndex() : 0, answer.appliedIndex(), before);
+        readIndex = Math.max(readIndex, answer.appliedIndex());
+    }
+
+    private static Answer parsed(ClientResponse.Answer answer, String what) {
         Answer parsed = Wire.answer(answer.answer(), what);
         if (parsed.hasError()) {
             throw Failures.ofRefusal(what, parsed.getError());
         }
         return parsed;
-    }
-
-    /** Repeats a local read if this server is behind an earlier answer, so that later reads never show an older state. */
-    private CompletableFuture<ClientResponse.Answer> neverBackwards(ClientResponse.Answer answer, byte[] query) {
-        long before = readIndex;
-        return answer.appliedIndex() >= before
-                ? CompletableFuture.completedFuture(answer)
-                : client.read(ReadConsistency.SESSION, before, query, requestTimeout);
     }
 }

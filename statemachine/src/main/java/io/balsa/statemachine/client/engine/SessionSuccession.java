@@ -3,8 +3,8 @@ package io.balsa.statemachine.client.engine;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.session.SessionOptions;
@@ -29,40 +29,38 @@ import org.slf4j.LoggerFactory;
  * too. A cluster without a leader may keep a session for longer than its client does. Because of this order, services move
  * to the next session without a gap, and no command of the lost session is applied after a command of the next one.
  *
- * <p>Thread-safe.
+ * <p>Owned by the loop. The public methods may be called from any thread.
  */
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class SessionSuccession {
     private static final Logger LOG = LoggerFactory.getLogger(SessionSuccession.class);
-    private static final long SHORTEST_PAUSE_MILLIS = 50;
-    private static final long LONGEST_PAUSE_MILLIS = 5_000;
-    /** The longest pause before the first session. It is short, since the application waits for its cluster to start. */
-    private static final long LONGEST_FIRST_PAUSE_MILLIS = 500;
+    private static final Backoff ATTEMPTS = Backoff.ofMillis(50, 5_000);
+    /** Before the first session the delays stay short, since the application waits for its cluster to start. */
+    private static final Backoff FIRST_ATTEMPTS = Backoff.ofMillis(50, 500);
 
-    private static final int MAX_DOUBLINGS = 10;
     private static final long REMIND_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final String UNDER_WAY = "the attempt is under way";
 
-    private final RaftClient client;
+    private final Engine engine;
+    private final Loop loop;
     private final SessionOptions options;
     private final SessionRuntime runtime;
     private final SessionReads reads;
     private final SessionOpener opener;
     private final UnaryOperator<String> explanation;
     private final StateListeners listeners;
-    private final BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore;
-    private final Runnable onLost;
+    private BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore;
 
     /** The session that requests use. */
     private volatile ClusterSession present;
 
-    private volatile String failure = UNDER_WAY;
+    private String failure = UNDER_WAY;
     /** Whether the last attempt failed since the cluster refuses the user of this client. */
-    private volatile boolean isDenied;
+    private boolean isDenied;
     /** The time for the next log message that there is no first session yet. */
-    private volatile long nextReminderNanos;
-    // Guarded by this.
+    private long nextReminderNanos;
+
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     private boolean opening;
     /** Whether the next session opens after the listeners of the loss. */
@@ -74,7 +72,7 @@ public final class SessionSuccession {
     private int failures;
     // Used only by the attempt that is under way.
     /** The session that was opened after the present one and is not in use yet; or null. */
-    private volatile ClusterSession next;
+    private ClusterSession next;
 
     /** Sessions that are lost here and still exist at the cluster. */
     private final Set<ClusterSession> survivors = new LinkedHashSet<>();
@@ -84,7 +82,7 @@ public final class SessionSuccession {
         /** Called with an open session. */
         void opened(ClusterSession session);
 
-        /** Whether it still needs a session. Once false, it stays false. Must be short and must not call this class. */
+        /** Whether it still needs a session. Once false, it stays false. */
         boolean isWaiting();
 
         /** Called when no session can be opened soon. The request fails with {@link #notOpened}. */
@@ -92,49 +90,39 @@ public final class SessionSuccession {
     }
 
     /**
-     * Begins with an open session, or without one. Then {@link #reopen} opens the first session.
-     *
      * @param first the open session, or {@link SessionOpener#notYet}
      * @param explanation adds details to the reason why no session could be opened
-     * @param restore registers the services again in a new session. It also gets the ids of lost sessions that still exist
-     *     at the cluster
-     * @param onLost called when a session is lost, after everything that depends on it was told
      */
-    public SessionSuccession(
-            SessionOpener.Opened first,
-            RaftClient client,
-            SessionOptions options,
-            SessionRuntime runtime,
-            SessionReads reads,
-            StateListeners listeners,
-            UnaryOperator<String> explanation,
-            BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore,
-            Runnable onLost) {
-        this.client = client;
-        this.options = options;
-        this.runtime = runtime;
-        this.reads = reads;
-        this.opener = new SessionOpener(client, options, runtime, options.requestTimeout());
-        this.listeners = listeners;
+    SessionSuccession(Engine engine, SessionOpener.Opened first, UnaryOperator<String> explanation) {
+        this.engine = engine;
+        this.loop = engine.loop();
+        this.options = engine.options();
+        this.runtime = engine.runtime();
+        this.reads = engine.reads();
+        this.opener = new SessionOpener(engine.proposer(), options, runtime, options.requestTimeout());
+        this.listeners = engine.listeners();
         this.explanation = explanation;
-        this.restore = restore;
-        this.onLost = onLost;
         presentSinceNanos = runtime.nanoTime();
-        if (first.id() == SessionOpener.NONE) {
-            ClusterSession none = sessionOf(first);
-            none.liveness().expired();
-            listeners.announce(SessionState.LOST);
-            present = none;
-            nextReminderNanos = presentSinceNanos;
-            return;
-        }
+        nextReminderNanos = presentSinceNanos;
         reads.seen(first.index());
         present = sessionOf(first);
-        present.start();
+        if (!wasOpen()) {
+            present.liveness().expired();
+        }
+    }
+
+    /**
+     * Keeps the first session alive. If there is none, {@link #reopen} opens it.
+     *
+     * @param restoration registers the services again in a new session. It also gets the ids of lost sessions that still exist at the cluster
+     */
+    void start(BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restoration) {
+        restore = restoration;
+        present.liveness().start();
     }
 
     private ClusterSession sessionOf(SessionOpener.Opened opened) {
-        return new ClusterSession(opened, client, options, runtime, reads::seen, this::stateChanged);
+        return new ClusterSession(engine, opened, this::stateChanged);
     }
 
     /** The session that requests use. It may have ended. */
@@ -152,15 +140,16 @@ public final class SessionSuccession {
      * that gives up calls {@link #forget}.
      */
     public void whenOpen(Waiter waiter) {
-        ClusterSession session = present;
-        if (!session.isOver()) {
-            waiter.opened(session);
-        } else if (addWaiting(waiter)) {
-            reopen();
-            if (isDenied) {
-                waiter.givenUp();
+        loop.run(() -> {
+            if (!present.isOver()) {
+                waiter.opened(present);
+            } else if (addWaiting(waiter)) {
+                reopen();
+                if (isDenied) {
+                    waiter.givenUp();
+                }
             }
-        }
+        });
     }
 
     /**
@@ -168,13 +157,14 @@ public final class SessionSuccession {
      * and may close the session.
      */
     public void whenOpenAgain(Waiter waiter) {
-        if (addWaiting(waiter)) {
-            reopenAfterListeners();
-        }
+        loop.run(() -> {
+            if (addWaiting(waiter)) {
+                reopenAfterListeners();
+            }
+        });
     }
 
-    private synchronized boolean addWaiting(Waiter waiter) {
-        // Checked under the lock: a request that ends now is either not added, or removed by forget().
+    private boolean addWaiting(Waiter waiter) {
         if (closed || !waiter.isWaiting()) {
             return false;
         }
@@ -183,53 +173,35 @@ public final class SessionSuccession {
     }
 
     /** Removes a request that has given up. Otherwise its data would stay in memory until a session is open, perhaps for days. */
-    public synchronized void forget(Waiter waiter) {
-        waiting.remove(waiter);
+    public void forget(Waiter waiter) {
+        loop.run(() -> waiting.remove(waiter));
     }
 
-    /** The number of requests that wait for a session. */
-    public synchronized int waiting() {
-        return waiting.size();
+    /** Counts the requests that wait for a session. */
+    public CompletableFuture<Integer> waiting() {
+        return loop.call(() -> CompletableFuture.completedFuture(waiting.size()));
     }
 
     private void serveWaiting() {
-        List<Waiter> served;
-        synchronized (this) {
-            served = List.copyOf(waiting);
-            waiting.clear();
-        }
+        List<Waiter> served = List.copyOf(waiting);
+        waiting.clear();
         served.forEach(this::whenOpen);
     }
 
-    private void endWaiting() {
-        List<Waiter> ended;
-        synchronized (this) {
-            ended = List.copyOf(waiting);
-        }
-        ended.forEach(Waiter::givenUp);
-    }
-
-    /** Opens the next session if the present one has ended, unless an attempt is under way. */
-    public void reopen() {
-        ClusterSession session = present;
-        if (!session.isOver()) {
+    /** Opens the next session if the current one has ended, unless an attempt is in progress. */
+    void reopen() {
+        if (!present.isOver()) {
             serveWaiting();
-            return;
-        }
-        synchronized (this) {
-            if (closed || opening || session != present) {
-                // Another thread opens the session, and passes it to the waiting requests.
-                return;
-            }
+        } else if (!closed && !opening) {
             opening = true;
             if (runtime.nanoTime() - presentSinceNanos >= Durations.toNanos(options.ttl())) {
                 failures = 0;
             }
+            attemptAfterPause(0);
         }
-        attemptAfterPause(0);
     }
 
-    /** The failure of a request that found no open session before its timeout. */
+    /** The failure of a request that found no open session before its timeout. Only in the loop. */
     public RequestException notOpened(String what) {
         if (isDenied) {
             return new AccessDeniedException(what + " was not sent: " + reason());
@@ -260,23 +232,15 @@ public final class SessionSuccession {
      * @param spentNanos the duration of the last attempt, which counts as part of the pause
      */
     private void attemptAfterPause(long spentNanos) {
-        long pauseMillis;
-        synchronized (this) {
-            pauseMillis = failures == 0
-                    ? 0
-                    : Math.min(
-                            wasOpen() ? LONGEST_PAUSE_MILLIS : LONGEST_FIRST_PAUSE_MILLIS,
-                            SHORTEST_PAUSE_MILLIS << Math.min(failures, MAX_DOUBLINGS));
-            failures++;
-        }
-        if (pauseMillis == 0) {
+        int failed = failures++;
+        if (failed == 0) {
             attempt();
             return;
         }
-        long restMillis = Math.max(SHORTEST_PAUSE_MILLIS, pauseMillis - TimeUnit.NANOSECONDS.toMillis(spentNanos));
-        // A random time from half of the pause to all of it, so that clients do not return all at once.
-        long drawnMillis = restMillis / 2 + restMillis * (runtime.nonce(1)[0] & 0xff) / 512;
-        runtime.schedule(TimeUnit.MILLISECONDS.toNanos(drawnMillis), this::attempt);
+        long delayNanos = (wasOpen() ? ATTEMPTS : FIRST_ATTEMPTS).delayNanos(failed);
+        long restNanos = Math.max(ATTEMPTS.firstNanos(), delayNanos - spentNanos);
+        // A random time from half of the delay to all of it, so that clients do not return all at once.
+        loop.schedule(restNanos / 2 + restNanos * (runtime.nonce(1)[0] & 0xff) / 512, this::attempt);
     }
 
     private void attempt() {
@@ -296,9 +260,9 @@ public final class SessionSuccession {
                         failed(cause);
                     }
                     if (isDenied) {
-                        endWaiting();
+                        List.copyOf(waiting).forEach(Waiter::givenUp);
                     }
-                    if (!isClosed()) {
+                    if (!closed) {
                         attemptAfterPause(runtime.nanoTime() - beganNanos);
                     }
                 });
@@ -309,7 +273,7 @@ public final class SessionSuccession {
         isDenied = Failures.unwrap(cause) instanceof AccessDeniedException;
         if (wasOpen()) {
             LOG.debug("no session could be opened after session {} yet: {}", present.id(), failure);
-        } else if (!isClosed() && runtime.nanoTime() - nextReminderNanos >= 0) {
+        } else if (!closed && runtime.nanoTime() - nextReminderNanos >= 0) {
             nextReminderNanos = runtime.nanoTime() + REMIND_NANOS;
             LOG.warn(
                     "{}; the application goes on, and its session opens as soon as the cluster {}",
@@ -323,7 +287,7 @@ public final class SessionSuccession {
         return wasOpen() || !failure.equals(UNDER_WAY)
                 ? opener
                 : new SessionOpener(
-                        client,
+                        engine.proposer(),
                         options,
                         runtime,
                         Durations.atLeastOneMilli(options.requestTimeout().dividedBy(2)));
@@ -340,21 +304,20 @@ public final class SessionSuccession {
             return CompletableFuture.completedFuture(last);
         }
         SessionReads.Before before = reads.before();
-        return presentOpener()
-                .open(last.nonce())
+        return loop.adopt(presentOpener().open(last.nonce()))
                 .thenCompose(found -> {
                     if (found.id() != last.id()) {
                         return CompletableFuture.completedFuture(found);
                     }
                     survivors.add(last);
-                    return opener.open();
+                    return loop.adopt(opener.open());
                 })
                 .thenApply(found -> {
                     reads.applied(found.index(), before);
                     ClusterSession session = sessionOf(found);
-                    session.start();
+                    session.liveness().start();
                     next = session;
-                    if (isClosed()) {
+                    if (closed) {
                         // Opened while the application closed the session.
                         end(session, true);
                         throw new NotAppliedException("the session was closed");
@@ -370,52 +333,54 @@ public final class SessionSuccession {
     private CompletableFuture<?> endSurvivors() {
         List<CompletableFuture<?>> ends = new ArrayList<>();
         for (ClusterSession session : List.copyOf(survivors)) {
-            ends.add(session.commands().close());
+            ends.add(session.closeAtCluster());
         }
         return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).thenRun(survivors::clear);
     }
 
     private boolean activate(ClusterSession session) {
-        boolean[] isOpen = {false};
-        session.liveness().withState(state -> {
-            synchronized (this) {
-                if (closed || state.isFinal()) {
-                    return;
-                }
-                if (wasOpen()) {
-                    LOG.info("session {} follows session {}", session.id(), present.id());
-                } else {
-                    LOG.info("session {} is open", session.id());
-                }
-                next = null;
-                present = session;
-                presentSinceNanos = runtime.nanoTime();
-                opening = false;
-                isOpen[0] = true;
-                listeners.announce(SessionState.CONNECTED);
-                listeners.announce(state);
-            }
-        });
-        return isOpen[0];
+        SessionState state = session.liveness().state();
+        if (closed || state.isFinal()) {
+            return false;
+        }
+        if (wasOpen()) {
+            LOG.info("session {} follows session {}", session.id(), present.id());
+        } else {
+            LOG.info("session {} is open", session.id());
+        }
+        next = null;
+        present = session;
+        presentSinceNanos = runtime.nanoTime();
+        opening = false;
+        listeners.announce(SessionState.CONNECTED);
+        listeners.announce(state);
+        return true;
     }
 
     // ---- ends ------------------------------------------------------------------------------------------------------
 
-    /** Called under the lock of {@link SessionLiveness}, so it only passes the change on. */
     private void stateChanged(ClusterSession session, SessionState state) {
-        if (session != present || state == SessionState.CLOSED) {
+        if (session != present) {
+            if (state == SessionState.LOST) {
+                // It was lost before it came into use.
+                loop.execute(session::endAll);
+            }
+            return;
+        }
+        if (state == SessionState.CLOSED) {
             return;
         }
         listeners.announce(state);
-        if (state == SessionState.LOST) {
+        if (state == SessionState.LOST && session.wasOpened()) {
             LOG.warn("session {} is lost, and so are its locks; another session is opened", session.id());
-            runtime.schedule(0, () -> lost(session));
+            // The task that has noticed the loss may be in the middle of a change.
+            loop.execute(() -> lost(session));
         }
     }
 
     private void lost(ClusterSession session) {
-        session.dependents().endAll();
-        onLost.run();
+        session.endAll();
+        engine.dependents().all().forEach(Dependents.Dependent::sessionLost);
         if (options.keepAlive()) {
             // New requests open the next session without waiting for the listeners.
             reopenAfterListeners();
@@ -424,29 +389,19 @@ public final class SessionSuccession {
 
     /** Opens the next session when the listeners have dealt with the loss, since they may close the session. */
     private void reopenAfterListeners() {
-        synchronized (this) {
-            if (awaitsListeners) {
-                return;
-            }
-            awaitsListeners = true;
+        if (awaitsListeners) {
+            return;
         }
+        awaitsListeners = true;
         CompletableFuture<Void> told = listeners.told();
         // A listener that blocks for longer must not let the requests fail that wait for the next session.
-        Runnable endOfPatience =
-                runtime.schedule(Durations.toNanos(options.requestTimeout().dividedBy(2)), () -> told.complete(null));
-        told.thenRunAsync(
-                () -> {
-                    endOfPatience.run();
-                    synchronized (this) {
-                        awaitsListeners = false;
-                    }
-                    reopen();
-                },
-                runtime.events());
-    }
-
-    private synchronized boolean isClosed() {
-        return closed;
+        Runnable cancelTimeout =
+                loop.schedule(Durations.toNanos(options.requestTimeout().dividedBy(2)), () -> told.complete(null));
+        loop.when(told, (done, failure) -> {
+            cancelTimeout.run();
+            awaitsListeners = false;
+            reopen();
+        });
     }
 
     /**
@@ -455,25 +410,21 @@ public final class SessionSuccession {
      * @param atTheCluster whether to end them at the cluster too; otherwise they expire there
      * @return completed normally when this is done or has failed
      */
-    public CompletableFuture<?> close(boolean atTheCluster) {
-        ClusterSession opened;
-        synchronized (this) {
-            closed = true;
-            waiting.clear();
-            opened = next;
-        }
+    CompletableFuture<?> close(boolean atTheCluster) {
+        closed = true;
+        waiting.clear();
         CompletableFuture<?> end = end(present, atTheCluster);
-        return opened == null ? end : CompletableFuture.allOf(end, end(opened, atTheCluster));
+        return next == null ? end : CompletableFuture.allOf(end, end(next, atTheCluster));
     }
 
     /** @return always completed normally */
     private CompletableFuture<?> end(ClusterSession session, boolean atTheCluster) {
         boolean isAlive = session.liveness().close();
-        session.dependents().endAll();
+        session.endAll();
         if (!isAlive || !atTheCluster) {
             return CompletableFuture.completedFuture(null);
         }
-        return session.commands().close().handle((ended, cause) -> {
+        return session.closeAtCluster().handle((ended, cause) -> {
             if (cause != null) {
                 LOG.info(
                         "session {} could not be closed at the cluster ({}); it expires there in {}",

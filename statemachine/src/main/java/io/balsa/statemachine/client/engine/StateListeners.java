@@ -12,10 +12,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Thread-safe. */
+/** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Owned by the loop. */
 public final class StateListeners {
     private static final Logger LOG = LoggerFactory.getLogger(StateListeners.class);
 
+    private final Loop loop;
     private final Executor events;
     private final List<Listening> listeners = new ArrayList<>();
     private SessionState last = SessionState.CONNECTED;
@@ -45,24 +46,23 @@ public final class StateListeners {
     }
 
     /** @param events calls the listeners, one after the other while they do not block */
-    public StateListeners(Executor events) {
+    StateListeners(Loop loop, Executor events) {
+        this.loop = loop;
         this.events = events;
     }
 
-    /** Adds a listener. It gets the last announced state and all later ones. */
-    public synchronized Registration add(SessionListener listener) {
+    /** Adds a listener, from any thread. It gets the last announced state and all later ones. */
+    public Registration add(SessionListener listener) {
         Listening added = new Listening(listener);
-        listeners.add(added);
-        tell(added, last);
-        return () -> remove(added);
-    }
-
-    private synchronized void remove(Listening listening) {
-        listeners.remove(listening);
+        loop.run(() -> {
+            listeners.add(added);
+            tell(added, last);
+        });
+        return () -> loop.run(() -> listeners.remove(added));
     }
 
     /** Announces a state. Nothing follows {@link SessionState#CLOSED}. */
-    public synchronized void announce(SessionState state) {
+    void announce(SessionState state) {
         if (state == last || last == SessionState.CLOSED) {
             return;
         }
@@ -71,7 +71,7 @@ public final class StateListeners {
     }
 
     /** Completed normally when the listeners have returned from all calls for what was announced so far. */
-    synchronized CompletableFuture<Void> told() {
+    CompletableFuture<Void> told() {
         return CompletableFuture.allOf(
                 listeners.stream().map(each -> each.latest).toArray(CompletableFuture[]::new));
     }
@@ -81,7 +81,7 @@ public final class StateListeners {
     }
 
     /** Announces that another client has registered a service instance of this session. */
-    public synchronized void serviceTaken(ServiceInstance instance, long otherSession) {
+    public void serviceTaken(ServiceInstance instance, long otherSession) {
         for (Listening each : List.copyOf(listeners)) {
             each.call("when a service was taken", listener -> listener.onServiceTaken(instance, otherSession));
         }

@@ -8,9 +8,8 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
 import io.balsa.statemachine.client.engine.SessionOpener;
@@ -22,7 +21,6 @@ import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.AwaitLock;
 import io.balsa.statemachine.proto.CloseSession;
-import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.GetLock;
 import io.balsa.statemachine.proto.GetSession;
@@ -84,6 +82,7 @@ public final class DetachedLeases {
     /** How often a command is sent with another number, after other commands of the same session came in between. */
     private static final int MAX_TRIES = 5;
 
+    private final Engine engine;
     private final RaftClient client;
     private final SessionOptions options;
     private final String shownName;
@@ -95,26 +94,23 @@ public final class DetachedLeases {
     private record Read(long index, Answer answer) {}
 
     /** @param shownName the name that the cluster shows with the leases; the others in the options tell the attempts of clients apart */
-    public DetachedLeases(RaftClient client, SessionOptions options, String shownName, SessionRuntime runtime) {
-        this(client, options, shownName, runtime, ConcurrentHashMap.newKeySet());
+    public DetachedLeases(Engine engine, RaftClient client, String shownName) {
+        this(engine, client, shownName, ConcurrentHashMap.newKeySet());
     }
 
     private DetachedLeases(
-            RaftClient client,
-            SessionOptions options,
-            String shownName,
-            SessionRuntime runtime,
-            Set<CompletableFuture<Boolean>> releases) {
+            Engine engine, RaftClient client, String shownName, Set<CompletableFuture<Boolean>> releases) {
+        this.engine = engine;
         this.client = client;
-        this.options = options;
+        this.options = engine.options();
         this.shownName = shownName;
-        this.runtime = runtime;
+        this.runtime = engine.runtime();
         this.releases = releases;
     }
 
     /** See {@link StateClient#shownAs}. */
     public DetachedLeases shownAs(String name) {
-        return new DetachedLeases(client, options, name, runtime, releases);
+        return new DetachedLeases(engine, client, name, releases);
     }
 
     /** See {@link StateClient#acquireLockAsync}. */
@@ -356,7 +352,7 @@ public final class DetachedLeases {
                 .requestTimeout(options.requestTimeout())
                 .clientName(shownName)
                 .build();
-        return new SessionOpener(client, ofLease, runtime, options.requestTimeout());
+        return new SessionOpener(engine.proposer(), ofLease, runtime, options.requestTimeout());
     }
 
     /** Whether no other request has used this session before. */
@@ -435,21 +431,7 @@ public final class DetachedLeases {
     // ---- requests --------------------------------------------------------------------------------------------------
 
     private CompletableFuture<Outcome> send(long session, long number, long acknowledged, Operation operation) {
-        Command.Builder command =
-                Command.newBuilder().setSession(session).setSequence(number).setAcknowledged(acknowledged);
-        operation.fill().accept(command);
-        byte[] bytes =
-                command.setVersion(FormatVersions.neededBy(command)).build().toByteArray();
-        long sentNanos = runtime.nanoTime();
-        CompletableFuture<ClientResponse.Applied> sent = operation.isUpkeep()
-                ? client.proposeUpkeep(bytes, options.requestTimeout())
-                : client.propose(bytes, options.requestTimeout(), true);
-        return sent.handle((applied, failure) -> {
-            if (failure != null) {
-                throw Failures.ofCommand(operation.what(), failure);
-            }
-            return new Outcome(applied.index(), Wire.result(applied.result(), operation.what()), sentNanos, session);
-        });
+        return engine.commands().submitNumbered(operation, session, number, acknowledged);
     }
 
     private CompletableFuture<Read> read(

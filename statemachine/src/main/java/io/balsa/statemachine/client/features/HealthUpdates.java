@@ -1,30 +1,29 @@
 package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.session.ServiceInstance;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Writes the status of one registered instance, unless another client has registered it meanwhile. Each attempt costs a log
- * entry. So after a refusal the pauses grow, until this client has registered the instance again. Thread-safe.
+ * entry. So after a refusal the pauses grow, until this client has registered the instance again. Owned by the loop.
  */
 final class HealthUpdates {
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final Backoff RETRIES = Backoff.of(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
     private final Engine engine;
     private final LastingRegistrations registrations;
 
-    // Guarded by this.
     /** The registration of this client that another client has replaced. */
     private long replacedIndex = LastingRegistrations.NOT_REGISTERED;
 
     private long refusedNanos;
-    private long pauseNanos;
+    private int refusals;
 
     HealthUpdates(Engine engine, LastingRegistrations registrations) {
         this.engine = engine;
@@ -61,16 +60,16 @@ final class HealthUpdates {
                         }));
     }
 
-    private synchronized boolean isPausing(long index) {
+    private boolean isPausing(long index) {
         if (index != replacedIndex) {
             replacedIndex = LastingRegistrations.NOT_REGISTERED;
             return false;
         }
-        return engine.runtime().nanosSince(refusedNanos) < pauseNanos;
+        return engine.runtime().nanosSince(refusedNanos) < RETRIES.delayNanos(refusals);
     }
 
-    private synchronized void replaced(long index) {
-        pauseNanos = index == replacedIndex ? Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos) : FIRST_PAUSE_NANOS;
+    private void replaced(long index) {
+        refusals = index == replacedIndex ? refusals + 1 : 0;
         replacedIndex = index;
         refusedNanos = engine.runtime().nanoTime();
     }

@@ -1,7 +1,10 @@
 package io.balsa.statemachine.client.features;
 
+import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.engine.ClusterSession;
+import io.balsa.statemachine.client.engine.Loop;
 import io.balsa.statemachine.client.engine.Operation;
+import io.balsa.statemachine.client.engine.Retry;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.RegisterService;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The service instances that an application has registered. After a lost session they are registered again in the next one.
  * An instance that another client has registered meanwhile stays with that client until its session ends. An instance that another client has
- * deregistered stays removed until the application registers it anew. Thread-safe.
+ * deregistered stays removed until the application registers it anew. Owned by the loop.
  */
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -45,6 +48,8 @@ public final class LastingRegistrations {
     private static final class Entry {
         private final Key key;
         private int underWay;
+        /** Completed when none of its registrations is in flight. */
+        private CompletableFuture<Void> settled;
         /** The number of registrations and updates that the application has begun. */
         private int begun;
         /** Whether the present session does not have it yet. */
@@ -63,11 +68,11 @@ public final class LastingRegistrations {
     /** No registration has this index, since the entry that opened its session has a lower one. */
     static final long NOT_REGISTERED = 1;
 
-    private static final long FIRST_PAUSE_MILLIS = 500;
-    private static final long LONGEST_PAUSE_MILLIS = 30_000;
-    /** Longest pause while another client has the instance. The command also serves as a keep-alive. */
-    private static final long LONGEST_PAUSE_WHILE_TAKEN_MILLIS = 5_000;
+    private static final Backoff RETRIES = Backoff.ofMillis(500, 30_000);
+    /** While another client has the instance. The command also serves as a keep-alive. */
+    private static final Backoff RETRIES_WHILE_TAKEN = Backoff.ofMillis(500, 5_000);
 
+    private final Loop loop;
     private final Function<String, CompletableFuture<ServiceList>> list;
     private final BiFunction<ServiceInstance, Long, CompletableFuture<Boolean>> isRemoved;
     private final ObjLongConsumer<ServiceInstance> onTaken;
@@ -81,9 +86,11 @@ public final class LastingRegistrations {
      * @param onTaken called once for an instance that another session keeps; must not block
      */
     public LastingRegistrations(
+            Loop loop,
             Function<String, CompletableFuture<ServiceList>> list,
             BiFunction<ServiceInstance, Long, CompletableFuture<Boolean>> isRemoved,
             ObjLongConsumer<ServiceInstance> onTaken) {
+        this.loop = loop;
         this.list = list;
         this.isRemoved = isRemoved;
         this.onTaken = onTaken;
@@ -99,9 +106,11 @@ public final class LastingRegistrations {
     }
 
     /** Begins to register or update an instance. */
-    synchronized Attempt begin(ServiceInstance instance) {
+    Attempt begin(ServiceInstance instance) {
         Entry entry = entries.computeIfAbsent(Key.of(instance), Entry::new);
-        entry.underWay++;
+        if (entry.underWay++ == 0) {
+            entry.settled = new CompletableFuture<>();
+        }
         entry.begun++;
         return new Attempt() {
             @Override
@@ -116,7 +125,7 @@ public final class LastingRegistrations {
         };
     }
 
-    private synchronized void ended(Entry entry, ServiceInstance instance, long index) {
+    private void ended(Entry entry, ServiceInstance instance, long index) {
         entry.underWay--;
         // Answers may arrive in another order: the later log entry counts.
         if (index > entry.confirmedIndex) {
@@ -128,21 +137,30 @@ public final class LastingRegistrations {
         if (entry.confirmed == null && entry.underWay == 0) {
             entries.remove(entry.key, entry);
         }
+        if (entry.underWay == 0) {
+            entry.settled.complete(null);
+        }
+    }
+
+    /** Completed when the registrations of an instance that are queued or in flight now have ended. */
+    CompletableFuture<Void> settled(String name, String id) {
+        Entry entry = entries.get(new Key(name, id));
+        return entry == null ? CompletableFuture.completedFuture(null) : entry.settled;
     }
 
     /** Whether an instance is registered, or is being registered. */
-    synchronized boolean contains(ServiceInstance instance) {
+    boolean contains(ServiceInstance instance) {
         return entries.containsKey(Key.of(instance));
     }
 
     /** The index of this client's last registration of an instance; {@link #NOT_REGISTERED} if it could not be restored yet. */
-    synchronized long indexOf(ServiceInstance instance) {
+    long indexOf(ServiceInstance instance) {
         Entry entry = entries.get(Key.of(instance));
         return entry == null ? NOT_REGISTERED : entry.confirmedIndex;
     }
 
     /** Forgets an instance before it is deregistered, so that it is not registered again, even if the deregistration fails. */
-    synchronized void remove(String name, String id) {
+    void remove(String name, String id) {
         entries.remove(new Key(name, id));
     }
 
@@ -152,13 +170,13 @@ public final class LastingRegistrations {
      * @param toldIndex the index that the application got
      * @return the present index at the cluster, which changes with each session
      */
-    synchronized LongSupplier remove(String name, String id, long toldIndex) {
+    LongSupplier remove(String name, String id, long toldIndex) {
         Entry entry = entries.get(new Key(name, id));
         if (entry == null || entry.confirmed == null || entry.toldIndex != toldIndex) {
             return () -> toldIndex;
         }
         entries.remove(entry.key);
-        return () -> confirmedIndexOf(entry);
+        return () -> entry.confirmedIndex;
     }
 
     /**
@@ -179,7 +197,7 @@ public final class LastingRegistrations {
                 restorations.stream().map(restoration -> restoration.answered).toArray(CompletableFuture[]::new));
     }
 
-    private synchronized List<Entry> missing() {
+    private List<Entry> missing() {
         List<Entry> missing = entries.values().stream()
                 .filter(entry -> entry.confirmed != null)
                 .toList();
@@ -195,7 +213,7 @@ public final class LastingRegistrations {
         /** Completed by the first answer. */
         private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
-        private long pauseMillis = FIRST_PAUSE_MILLIS;
+        private int retries;
         /** Whether the application registered the instance at the same time, so that the order at the cluster is unknown. */
         private boolean hasCrossed;
         /** The other session that has the instance and was reported last; 0 if none was. */
@@ -208,14 +226,9 @@ public final class LastingRegistrations {
         }
 
         void begin() {
-            Entry entry;
-            ServiceInstance instance;
-            long index;
-            synchronized (LastingRegistrations.this) {
-                entry = entries.get(key);
-                instance = entry == null ? null : entry.confirmed;
-                index = entry == null ? NOT_REGISTERED : entry.confirmedIndex;
-            }
+            Entry entry = entries.get(key);
+            ServiceInstance instance = entry == null ? null : entry.confirmed;
+            long index = entry == null ? NOT_REGISTERED : entry.confirmedIndex;
             if (instance == null || index == NOT_REGISTERED) {
                 attempt();
                 return;
@@ -234,38 +247,31 @@ public final class LastingRegistrations {
                     "service '{}/{}' was deregistered by another client; it stays removed until this application registers it again",
                     key.name(),
                     key.id());
-            synchronized (LastingRegistrations.this) {
-                entry.confirmed = null;
-                entry.isMissing = false;
-                if (entry.underWay == 0) {
-                    entries.remove(key, entry);
-                }
+            entry.confirmed = null;
+            entry.isMissing = false;
+            if (entry.underWay == 0) {
+                entries.remove(key, entry);
             }
         }
 
         void attempt() {
-            Entry entry;
-            ServiceInstance instance;
-            int begun;
-            synchronized (LastingRegistrations.this) {
-                entry = entries.get(key);
-                if (session.isOver() || entry == null || !(entry.isMissing || hasCrossed)) {
-                    answered.complete(null);
-                    return;
-                }
-                instance = entry.confirmed;
-                begun = entry.begun;
-                if (answered.isDone() && entry.underWay > 0) {
-                    instance = null;
-                }
+            Entry entry = entries.get(key);
+            if (session.isOver() || entry == null || !(entry.isMissing || hasCrossed)) {
+                answered.complete(null);
+                return;
+            }
+            ServiceInstance instance = entry.confirmed;
+            int begun = entry.begun;
+            if (answered.isDone() && entry.underWay > 0) {
+                instance = null;
             }
             if (instance == null) {
                 // The application is registering it.
-                again(LONGEST_PAUSE_MILLIS);
+                again(RETRIES);
                 return;
             }
             ServiceInstance wanted = instance;
-            ServiceClaim.claim(wanted, () -> ownSessions, session.commands()::settleInAnyCase, list)
+            ServiceClaim.claim(wanted, () -> ownSessions, command -> session.send(command, Retry.UNTIL_RESPONSE), list)
                     .whenComplete((claim, failure) -> {
                         Throwable cause = Failures.unwrap(failure);
                         if (failure == null && claim.isTaken()) {
@@ -281,12 +287,9 @@ public final class LastingRegistrations {
         }
 
         private void taken(Entry entry, ServiceInstance instance, long by) {
-            boolean isMissing;
-            synchronized (LastingRegistrations.this) {
-                isMissing = entry.isMissing;
-                if (isMissing) {
-                    entry.confirmedIndex = NOT_REGISTERED;
-                }
+            boolean isMissing = entry.isMissing;
+            if (isMissing) {
+                entry.confirmedIndex = NOT_REGISTERED;
             }
             if (isMissing && by != takenBy) {
                 takenBy = by;
@@ -301,27 +304,24 @@ public final class LastingRegistrations {
             }
             // If it is not missing, another client has registered it after the application did so in this session.
             hasCrossed = false;
-            again(LONGEST_PAUSE_WHILE_TAKEN_MILLIS);
+            again(RETRIES_WHILE_TAKEN);
             answered.complete(null);
         }
 
         private void registered(Entry entry, int begun, long index) {
-            boolean isWanted;
-            synchronized (LastingRegistrations.this) {
-                Entry present = entries.get(key);
-                isWanted = present != null;
-                hasCrossed = answered.isDone() && isWanted && (present != entry || entry.begun != begun);
-                if (!hasCrossed) {
-                    // Not the larger index: a cluster that was set up again begins with small indexes.
-                    entry.confirmedIndex = index;
-                    entry.isMissing = false;
-                }
+            Entry present = entries.get(key);
+            boolean isWanted = present != null;
+            hasCrossed = answered.isDone() && isWanted && (present != entry || entry.begun != begun);
+            if (!hasCrossed) {
+                // Not the larger index: a cluster that was set up again begins with small indexes.
+                entry.confirmedIndex = index;
+                entry.isMissing = false;
             }
             if (hasCrossed) {
-                again(LONGEST_PAUSE_MILLIS);
+                again(RETRIES);
             } else if (answered.isDone() && !isWanted) {
                 // It was deregistered meanwhile, perhaps before this registration was applied.
-                session.commands().insist(SessionServices.deregisterOperation(key.name(), key.id(), () -> index));
+                session.insist(SessionServices.deregisterOperation(key.name(), key.id(), () -> index));
             }
             answered.complete(null);
         }
@@ -337,25 +337,18 @@ public final class LastingRegistrations {
                         isFinal ? "" : " yet, and this is tried again",
                         failure.getMessage());
             }
-            synchronized (LastingRegistrations.this) {
-                if (entry.isMissing) {
-                    entry.confirmedIndex = NOT_REGISTERED;
-                }
+            if (entry.isMissing) {
+                entry.confirmedIndex = NOT_REGISTERED;
             }
             if (!isFinal) {
-                again(LONGEST_PAUSE_MILLIS);
+                again(RETRIES);
             }
             answered.complete(null);
         }
 
-        private void again(long longestPauseMillis) {
-            session.commands().later(pauseMillis, this::attempt);
-            pauseMillis = Math.min(longestPauseMillis, 2 * pauseMillis);
+        private void again(Backoff backoff) {
+            loop.schedule(backoff.delayNanos(retries++), this::attempt);
         }
-    }
-
-    private synchronized long confirmedIndexOf(Entry entry) {
-        return entry.confirmedIndex;
     }
 
     /** The command that registers an instance. */

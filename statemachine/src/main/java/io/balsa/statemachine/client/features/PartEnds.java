@@ -88,7 +88,7 @@ final class PartEnds {
             }
         }
         return engine.commands()
-                .submitInTurn(Operation.upkeep(WHAT, builder -> builder.setFinishParts(command)))
+                .submit(Operation.upkeep(WHAT, builder -> builder.setFinishParts(command)))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null
                             && ends.size() > 1

@@ -76,9 +76,8 @@ public final class SessionLocks implements Locks {
 
     @Override
     public CompletableFuture<Optional<LockGrant>> renewAsync(LockId id, Duration ttl) {
-        return deliver(engine.commands()
-                .submitInTurn(renewOperation(id, ttl))
-                .thenApply(outcome -> renewed(id, ttl, outcome)));
+        return deliver(
+                engine.commands().submit(renewOperation(id, ttl)).thenApply(outcome -> renewed(id, ttl, outcome)));
     }
 
     private Operation renewOperation(LockId id, Duration ttl) {
@@ -109,8 +108,7 @@ public final class SessionLocks implements Locks {
 
     @Override
     public CompletableFuture<Boolean> releaseAsync(LockId id) {
-        return deliver(
-                engine.commands().submitInTurn(releaseOperation(id)).thenApply(outcome -> released(id, outcome)));
+        return deliver(engine.commands().submit(releaseOperation(id)).thenApply(outcome -> released(id, outcome)));
     }
 
     private static Operation releaseOperation(LockId id) {

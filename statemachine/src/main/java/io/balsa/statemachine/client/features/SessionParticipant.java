@@ -190,7 +190,7 @@ public final class SessionParticipant implements Participant {
     }
 
     private <T> CompletableFuture<T> submit(Operation operation, Function<Outcome, T> result) {
-        return engine.deliver(engine.commands().submitInTurn(operation).thenApply(result));
+        return engine.deliver(engine.commands().submit(operation).thenApply(result));
     }
 
     private static Result known(String what, Outcome outcome, boolean isExpected) {

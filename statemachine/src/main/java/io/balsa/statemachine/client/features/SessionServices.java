@@ -1,6 +1,5 @@
 package io.balsa.statemachine.client.features;
 
-import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
@@ -20,7 +19,6 @@ import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** The service registry of a session. */
@@ -39,27 +37,27 @@ public final class SessionServices implements Services {
     @Override
     public long register(ServiceInstance instance) {
         Operation operation = LastingRegistrations.operation(instance);
-        return Failures.await(begin(operation, instance, engine.commands()::submitInTurn), timeout(), operation.what());
+        return engine.commands().await(begin(operation, instance), operation.what());
     }
 
     @Override
     public CompletableFuture<Long> registerAsync(ServiceInstance instance) {
-        return engine.deliver(begin(LastingRegistrations.operation(instance), instance, engine.commands()::submit));
+        return engine.deliver(begin(LastingRegistrations.operation(instance), instance));
     }
 
     private Duration timeout() {
         return engine.options().requestTimeout();
     }
 
-    private CompletableFuture<Long> begin(
-            Operation operation, ServiceInstance instance, Function<Operation, CompletableFuture<Outcome>> submit) {
-        LastingRegistrations.Attempt attempt = registrations.begin(instance);
-        return follow(attempt, submit.apply(operation).thenApply(outcome -> {
-            if (!outcome.result().hasServiceRegistered()) {
-                throw Wire.unexpected(operation.what(), outcome.result().getOutcomeCase());
-            }
-            return outcome.result().getServiceRegistered().getRegistrationIndex();
-        }));
+    private CompletableFuture<Long> begin(Operation operation, ServiceInstance instance) {
+        return engine.call(() -> follow(
+                registrations.begin(instance),
+                engine.commands().submit(operation).thenApply(outcome -> {
+                    if (!outcome.result().hasServiceRegistered()) {
+                        throw Wire.unexpected(operation.what(), outcome.result().getOutcomeCase());
+                    }
+                    return outcome.result().getServiceRegistered().getRegistrationIndex();
+                })));
     }
 
     /** Reports the outcome of a registration to its attempt. */
@@ -76,42 +74,49 @@ public final class SessionServices implements Services {
     @Override
     public ServiceHealth health(ServiceInstance instance, Duration interval) {
         HealthUpdates updates = new HealthUpdates(engine, registrations);
-        ThrottledHealth health =
-                new ThrottledHealth(engine.runtime(), updates::write, engine.dependents()::remove, instance, interval);
+        ThrottledHealth health = new ThrottledHealth(
+                engine.loop(), engine.runtime(), updates::write, engine.dependents()::remove, instance, interval);
         engine.dependents().add(health);
         return health;
     }
 
     @Override
     public boolean deregister(String name, String id) {
-        registrations.remove(name, id);
-        return deregistered(name, id, engine.commands().giveBack(deregisterOperation(name, id, () -> ANY)));
+        return engine.commands().awaitInAnyCase(remove(name, id), whatDeregister(name, id));
     }
 
     @Override
     public CompletableFuture<Boolean> deregisterAsync(String name, String id) {
-        registrations.remove(name, id);
-        return submitDeregistration(name, id, () -> ANY);
+        return engine.deliver(remove(name, id));
     }
 
     @Override
     public boolean deregister(String name, String id, long registrationIndex) {
-        LongSupplier index = registrations.remove(name, id, registrationIndex);
-        try {
-            return deregistered(name, id, engine.commands().giveBack(deregisterOperation(name, id, index)));
-        } catch (RequestException failure) {
-            insist(name, id, index, failure);
-            throw failure;
-        }
+        return engine.commands().awaitInAnyCase(remove(name, id, registrationIndex), whatDeregister(name, id));
     }
 
     @Override
     public CompletableFuture<Boolean> deregisterAsync(String name, String id, long registrationIndex) {
-        LongSupplier index = registrations.remove(name, id, registrationIndex);
-        return submitDeregistration(name, id, index).whenComplete((existed, failure) -> {
-            if (failure != null) {
-                insist(name, id, index, Failures.unwrap(failure));
-            }
+        return engine.deliver(remove(name, id, registrationIndex));
+    }
+
+    private CompletableFuture<Boolean> remove(String name, String id) {
+        return engine.call(() -> {
+            CompletableFuture<Void> settled = registrations.settled(name, id);
+            registrations.remove(name, id);
+            return submitDeregistration(settled, name, id, () -> ANY);
+        });
+    }
+
+    private CompletableFuture<Boolean> remove(String name, String id, long registrationIndex) {
+        return engine.call(() -> {
+            CompletableFuture<Void> settled = registrations.settled(name, id);
+            LongSupplier index = registrations.remove(name, id, registrationIndex);
+            return submitDeregistration(settled, name, id, index).whenComplete((existed, failure) -> {
+                if (failure != null) {
+                    insist(name, id, index, Failures.unwrap(failure));
+                }
+            });
         });
     }
 
@@ -123,10 +128,11 @@ public final class SessionServices implements Services {
         }
     }
 
-    private CompletableFuture<Boolean> submitDeregistration(String name, String id, LongSupplier registrationIndex) {
-        return engine.deliver(engine.commands()
-                .submit(deregisterOperation(name, id, registrationIndex))
-                .thenApply(outcome -> deregistered(name, id, outcome)));
+    /** @param settled the earlier registrations of the instance, which a deregistration would overtake since it is upkeep */
+    private CompletableFuture<Boolean> submitDeregistration(
+            CompletableFuture<Void> settled, String name, String id, LongSupplier registrationIndex) {
+        return settled.thenCompose(done -> engine.commands().submit(deregisterOperation(name, id, registrationIndex)))
+                .thenApply(outcome -> deregistered(name, id, outcome));
     }
 
     /** @param registrationIndex gives the index of the registration when the command is sent */

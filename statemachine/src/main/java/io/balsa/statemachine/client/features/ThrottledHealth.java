@@ -2,6 +2,7 @@ package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.Durations;
 import io.balsa.statemachine.client.engine.Dependents;
+import io.balsa.statemachine.client.engine.Loop;
 import io.balsa.statemachine.session.ServiceHealth;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -14,13 +15,14 @@ import java.util.function.Function;
 
 /** Writes the latest status of a service instance, at most once in each interval. */
 public final class ThrottledHealth implements ServiceHealth, Dependents.Dependent {
+    private final Loop loop;
     private final SessionRuntime runtime;
     private final Function<ServiceInstance, CompletableFuture<?>> register;
     private final Consumer<ThrottledHealth> onClose;
     private final ServiceInstance instance;
     private final long intervalNanos;
 
-    // Guarded by this.
+    // Owned by the loop.
     private ServiceStatus written;
     private ServiceStatus latest;
     private long nextNanos;
@@ -33,6 +35,7 @@ public final class ThrottledHealth implements ServiceHealth, Dependents.Dependen
      * @param instance the instance as it is registered
      */
     public ThrottledHealth(
+            Loop loop,
             SessionRuntime runtime,
             Function<ServiceInstance, CompletableFuture<?>> register,
             Consumer<ThrottledHealth> onClose,
@@ -41,6 +44,7 @@ public final class ThrottledHealth implements ServiceHealth, Dependents.Dependen
         if (Durations.toMillis(interval) <= 0) {
             throw new IllegalArgumentException("the interval must be at least 1 ms, not " + interval);
         }
+        this.loop = loop;
         this.runtime = runtime;
         this.register = register;
         this.onClose = onClose;
@@ -52,16 +56,17 @@ public final class ThrottledHealth implements ServiceHealth, Dependents.Dependen
     }
 
     @Override
-    public synchronized void report(ServiceStatus status) {
-        latest = Objects.requireNonNull(status, "status");
-        if (!isWaiting) {
-            writeWhenDue();
-        }
+    public void report(ServiceStatus status) {
+        Objects.requireNonNull(status, "status");
+        loop.run(() -> {
+            latest = status;
+            if (!isWaiting) {
+                writeWhenDue();
+            }
+        });
     }
 
-    // wrote() gets the outcome, and cannot fail.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private synchronized void writeWhenDue() {
+    private void writeWhenDue() {
         isWaiting = false;
         if (isClosed || latest == written) {
             return;
@@ -69,16 +74,16 @@ public final class ThrottledHealth implements ServiceHealth, Dependents.Dependen
         isWaiting = true;
         long delayNanos = nextNanos - runtime.nanoTime();
         if (delayNanos > 0) {
-            runtime.schedule(delayNanos, this::writeWhenDue);
+            loop.schedule(delayNanos, this::writeWhenDue);
             return;
         }
         // The interval also follows a failure, so that an overloaded cluster does not get more requests.
         nextNanos = runtime.nanoTime() + intervalNanos;
         ServiceStatus writing = latest;
-        register.apply(instance.withStatus(writing)).whenComplete((index, failure) -> wrote(writing, failure == null));
+        loop.when(register.apply(instance.withStatus(writing)), (index, failure) -> wrote(writing, failure == null));
     }
 
-    private synchronized void wrote(ServiceStatus status, boolean isWritten) {
+    private void wrote(ServiceStatus status, boolean isWritten) {
         if (isWritten) {
             written = status;
         }
@@ -87,14 +92,12 @@ public final class ThrottledHealth implements ServiceHealth, Dependents.Dependen
 
     @Override
     public void sessionEnded() {
-        synchronized (this) {
-            isClosed = true;
-        }
+        isClosed = true;
     }
 
     @Override
     public void close() {
-        sessionEnded();
+        loop.run(this::sessionEnded);
         onClose.accept(this);
     }
 }

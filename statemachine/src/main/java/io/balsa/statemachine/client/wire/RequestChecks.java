@@ -50,6 +50,11 @@ public final class RequestChecks {
     public static Optional<InvalidRequestException> command(String what, Consumer<Command.Builder> fill) {
         Command.Builder command = Command.newBuilder();
         fill.accept(command);
+        return command(what, command);
+    }
+
+    /** Checks a command that is built already. */
+    public static Optional<InvalidRequestException> command(String what, Command.Builder command) {
         try {
             check(command);
             return Optional.empty();
@@ -62,6 +67,11 @@ public final class RequestChecks {
     public static Optional<InvalidRequestException> query(String what, Consumer<Query.Builder> fill) {
         Query.Builder query = Query.newBuilder();
         fill.accept(query);
+        return query(what, query);
+    }
+
+    /** Checks a query that is built already. */
+    public static Optional<InvalidRequestException> query(String what, Query.Builder query) {
         try {
             check(query);
             return Optional.empty();

@@ -37,9 +37,13 @@ public final class Wire {
     private Wire() {}
 
     public static byte[] query(Consumer<Query.Builder> fill) {
-        Query.Builder query = Query.newBuilder().setVersion(QUERY_VERSION);
+        Query.Builder query = Query.newBuilder();
         fill.accept(query);
-        return query.build().toByteArray();
+        return query(query);
+    }
+
+    public static byte[] query(Query.Builder query) {
+        return query.setVersion(QUERY_VERSION).build().toByteArray();
     }
 
     public static Result result(byte[] bytes, String what) {

@@ -1,8 +1,9 @@
-package io.balsa.statemachine.session;
+package io.balsa.statemachine.client.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.statemachine.client.engine.SessionLiveness;
+import io.balsa.statemachine.session.ManualTimer;
+import io.balsa.statemachine.session.SessionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ class SessionLivenessTest {
 
     private SessionLiveness liveness(boolean keepAlive) {
         return new SessionLiveness(
+                new Loop(time),
                 time,
                 TimeUnit.SECONDS.toNanos(TTL_SECONDS),
                 time.nanoTime(),

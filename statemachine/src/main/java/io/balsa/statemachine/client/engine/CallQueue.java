@@ -1,0 +1,120 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.statemachine.session.SessionRuntime;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Calls that wait for their turn, in order. Their timeout measures progress: it restarts whenever a call ahead of them gets a response. So a long
+ * queue never fails while it moves, and a stuck one fails as soon as a single call would. Owned by the loop.
+ */
+final class CallQueue<T extends CallQueue.Entry> {
+    /** A call with less than this part of its timeout left is not sent: its outcome would probably be unknown. */
+    private static final int MIN_REST_DIVISOR = 10;
+
+    /** A call that can wait in a queue. */
+    abstract static class Entry {
+        /** The start of its timeout. */
+        long sinceNanos;
+
+        /** False if it has a deadline of its own, or none. */
+        boolean hasTimeout() {
+            return true;
+        }
+
+        /** Called when it was removed from the queue because its time is over. */
+        abstract void timedOut();
+    }
+
+    private final Loop loop;
+    private final SessionRuntime runtime;
+    private final long timeoutNanos;
+    private final Deque<T> entries = new ArrayDeque<>();
+    private long progressNanos;
+    private boolean hasTimer;
+
+    CallQueue(Loop loop, SessionRuntime runtime, Duration timeout) {
+        this.loop = loop;
+        this.runtime = runtime;
+        this.timeoutNanos = Durations.toNanos(timeout);
+        this.progressNanos = runtime.nanoTime();
+    }
+
+    /** The failure of a call whose time ended in a queue. */
+    static RequestException stuck(String what) {
+        return new NotAppliedException(what + " was not sent: it was queued behind too many other calls of the session,"
+                + " which the cluster has not completed in time; it is safe to try again");
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    void add(T entry) {
+        entries.add(entry);
+        if (!hasTimer && entry.hasTimeout()) {
+            expireAfter(restNanos(entry, runtime.nanoTime()));
+        }
+    }
+
+    /** Reports that a call ahead of these got a response. */
+    void progressed() {
+        if (!entries.isEmpty()) {
+            progressNanos = runtime.nanoTime();
+        }
+    }
+
+    /** Removes and starts the first calls while they fit. */
+    void drain(Predicate<T> fits, Consumer<T> start) {
+        while (!entries.isEmpty() && fits.test(entries.peek())) {
+            T next = entries.remove();
+            if (next.hasTimeout() && restNanos(next, runtime.nanoTime()) < timeoutNanos / MIN_REST_DIVISOR) {
+                next.timedOut();
+            } else {
+                start.accept(next);
+            }
+        }
+    }
+
+    /** Moves the start of the timeout to the last progress, and returns what is left of it. */
+    private long restNanos(T entry, long nowNanos) {
+        if (progressNanos - entry.sinceNanos > 0) {
+            entry.sinceNanos = progressNanos;
+        }
+        return timeoutNanos - (nowNanos - entry.sinceNanos);
+    }
+
+    private void expireAfter(long delayNanos) {
+        hasTimer = true;
+        loop.schedule(delayNanos, this::expire);
+    }
+
+    private void expire() {
+        hasTimer = false;
+        long nowNanos = runtime.nanoTime();
+        List<T> expired = new ArrayList<>();
+        for (Iterator<T> each = entries.iterator(); each.hasNext() && !hasTimer; ) {
+            T entry = each.next();
+            if (!entry.hasTimeout()) {
+                continue;
+            }
+            long restNanos = restNanos(entry, nowNanos);
+            if (restNanos > 0) {
+                expireAfter(restNanos);
+            } else {
+                each.remove();
+                expired.add(entry);
+            }
+        }
+        expired.forEach(Entry::timedOut);
+    }
+}

@@ -1,0 +1,179 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.Uninterrupted;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.RequestChecks;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.session.InvalidRequestException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Accepts the commands of a client from any thread. A command is built and checked once, on the caller's thread; {@link Sending} takes it from there
+ * in the loop, which also completes the futures.
+ *
+ * <p>Commands use the current session, or wait for the next one. A client that {@linkplain Engine#opensOnDemand opens its session on demand} sends
+ * them without one where it can, so that each takes one log entry.
+ */
+public final class Sender {
+    /** How long a blocked caller waits for a sign of life from the loop, once the request timeout is over. */
+    private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Engine engine;
+    private final Capacity capacity = new Capacity("commands");
+    private final Capacity upkeepCapacity = new Capacity("renewals and releases");
+    // Owned by the loop.
+    private final CommandWindow<Sending> withoutSession;
+    private int releases;
+    private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+    Sender(Engine engine) {
+        this.engine = engine;
+        this.withoutSession =
+                new CommandWindow<>(CommandWindow.Limits.WITHOUT_SESSION, engine::hasEnded, engine::newQueue);
+    }
+
+    /** Sends a command until the request timeout. It is rejected at once if the commands that are not complete exceed their {@link Capacity}. */
+    public CompletableFuture<Outcome> submit(Operation operation) {
+        return submit(operation, operation.isUpkeep() ? upkeepCapacity : capacity);
+    }
+
+    /** Sends a command and waits for its result. It needs no capacity, since its thread is blocked. */
+    public Outcome call(Operation operation) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new NotAppliedException(operation.what() + " was not sent: the calling thread was interrupted");
+        }
+        return await(submit(operation, null), operation.what());
+    }
+
+    /** Like {@link #call}, for a command that releases something: it is also sent by an interrupted thread. */
+    public Outcome giveBack(Operation operation) {
+        return awaitInAnyCase(submit(operation, null), operation.what());
+    }
+
+    /** Sends a command until it is applied or the current session ends. */
+    public void insist(Operation operation) {
+        engine.enqueue(() -> engine.sessions().present().insist(operation));
+    }
+
+    /**
+     * Sends a command in a session that no client counts the commands of, until the request timeout.
+     *
+     * @return its result, which may be an error
+     */
+    public CompletableFuture<Outcome> submitNumbered(
+            Operation operation, long session, long sequence, long acknowledged) {
+        Duration timeout = engine.options().requestTimeout();
+        return engine.loop()
+                .adopt(engine.proposer().send(operation, session, sequence, acknowledged, timeout))
+                .exceptionally(failure -> {
+                    throw Failures.ofCommand(operation.what(), failure);
+                });
+    }
+
+    /** The failure of a command whose time ended in the queue. */
+    public RequestException tooMany(String what) {
+        return CallQueue.stuck(what);
+    }
+
+    /** @param charged null if the command needs no capacity */
+    private CompletableFuture<Outcome> submit(Operation operation, Capacity charged) {
+        Command.Builder command = operation.build();
+        Optional<? extends RequestException> rejection = rejection(operation.what(), command);
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
+        }
+        Sending sending = new Sending(engine, operation, command, charged);
+        if (charged != null && !charged.tryAcquire(sending.bytes())) {
+            return CompletableFuture.failedFuture(charged.rejection(operation.what()));
+        }
+        engine.loop().run(sending::begin);
+        return sending.outcome();
+    }
+
+    private Optional<? extends RequestException> rejection(String what, Command.Builder command) {
+        Optional<InvalidRequestException> invalid = RequestChecks.command(what, command);
+        if (invalid.isPresent()) {
+            return invalid;
+        }
+        if (engine.opensOnDemand() && CommandKinds.endsWithSession(command)) {
+            return Optional.of(new InvalidRequestException(what
+                    + " was refused: the value would end with its session, and a StateClient has none; use a Session, or"
+                    + " Lifetime.of(Duration)"));
+        }
+        return engine.rejectsCalls() ? Optional.of(engine.closed(what)) : Optional.empty();
+    }
+
+    /** Waits for a future of commands. These time out by themselves, but only without progress, so this waits as long as loop and timer run. */
+    public <T> T await(CompletableFuture<T> result, String what) {
+        return await(result, what, true);
+    }
+
+    /** Like {@link #await}, but an interrupt does not end the wait. */
+    public <T> T awaitInAnyCase(CompletableFuture<T> result, String what) {
+        return await(result, what, false);
+    }
+
+    private <T> T await(CompletableFuture<T> result, String what, boolean isInterruptible) {
+        long timeoutNanos = Durations.toNanos(engine.options().requestTimeout());
+        while (!completesWithin(result, timeoutNanos, isInterruptible)) {
+            AtomicBoolean isAlive = new AtomicBoolean();
+            engine.loop().schedule(0, () -> isAlive.set(true));
+            if (completesWithin(result, SLACK_NANOS, isInterruptible) || !isAlive.get()) {
+                break;
+            }
+        }
+        return isInterruptible
+                ? Futures.await(result, Duration.ZERO, what)
+                : Futures.awaitInAnyCase(result, Duration.ZERO, what);
+    }
+
+    /** Also true after an interrupt, which stays set. */
+    private static boolean completesWithin(CompletableFuture<?> result, long nanos, boolean isInterruptible) {
+        try {
+            Object unused =
+                    isInterruptible ? result.get(nanos, TimeUnit.NANOSECONDS) : Uninterrupted.get(result, nanos);
+            return true;
+        } catch (ExecutionException failed) {
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    // ---- in the loop -----------------------------------------------------------------------------------------------
+
+    CommandWindow<Sending> withoutSession() {
+        return withoutSession;
+    }
+
+    /** Completed when no command that {@linkplain Operation#isGivingBack releases something} is left. */
+    CompletableFuture<Void> released() {
+        if (releases > 0 && released.isDone()) {
+            released = new CompletableFuture<>();
+        }
+        return released;
+    }
+
+    void releaseBegan() {
+        releases++;
+    }
+
+    void releaseEnded() {
+        if (--releases == 0) {
+            released.complete(null);
+        }
+    }
+}

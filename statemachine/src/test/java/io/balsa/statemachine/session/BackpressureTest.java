@@ -1,0 +1,172 @@
+package io.balsa.statemachine.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.UseFormat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** More calls than a session has in flight, and a cluster that takes its time. */
+class BackpressureTest {
+    private static final SessionOptions OPTIONS = SessionOptions.builder()
+            .ttl(Duration.ofSeconds(9))
+            .requestTimeout(Duration.ofSeconds(5))
+            .build();
+
+    private final VirtualTime time = new VirtualTime();
+    private final VirtualCluster cluster = new VirtualCluster(time);
+    private final RaftClient client = cluster.client(this::delayed);
+    private long bulkMillis;
+    private long upkeepMillis;
+    private int inFlight;
+    private int maxInFlight;
+
+    private CompletableFuture<ClientResponse> delayed(ClientRequest request) {
+        boolean isUpkeep = request instanceof ClientRequest.Propose propose && propose.isUpkeep();
+        CompletableFuture<ClientResponse> arrived = new CompletableFuture<>();
+        int count = isUpkeep ? 0 : 1;
+        inFlight += count;
+        maxInFlight = Math.max(maxInFlight, inFlight);
+        time.schedule(TimeUnit.MILLISECONDS.toNanos(isUpkeep ? upkeepMillis : bulkMillis), () -> {
+            inFlight -= count;
+            arrived.complete(null);
+        });
+        return arrived.thenCompose(now -> cluster.submit(request));
+    }
+
+    private Session open() {
+        return done(Session.overAsync(client, OPTIONS, () -> {}, time));
+    }
+
+    private <T> T done(CompletableFuture<T> future) {
+        time.advanceUntil(future::isDone, 600_000);
+        assertThat(future).isDone();
+        return future.join();
+    }
+
+    private static <T> List<CompletableFuture<T>> start(int count, IntFunction<CompletableFuture<T>> call) {
+        return IntStream.range(0, count).mapToObj(call).toList();
+    }
+
+    private static List<CompletableFuture<Long>> put(KeyValues keys, int count) {
+        return start(count, i -> keys.putAsync("key", new byte[100]));
+    }
+
+    /** The last ones wait for much longer than the request timeout. Clusters with older members store fewer results. */
+    @ParameterizedTest
+    @CsvSource({"7, 512", "8, 4096"})
+    void commandsBeyondTheWindowAllSucceedInOrder(int format, int window) {
+        cluster.executeAgain(Command.newBuilder()
+                .setVersion(format)
+                .setUseFormat(UseFormat.newBuilder().setFormat(format))
+                .build());
+        Session session = open();
+        bulkMillis = 1_500;
+        assertThat(put(session.keyValues(), 20_000).stream().map(this::done).toList())
+                .isSorted();
+        assertThat(maxInFlight).isEqualTo(window);
+        assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
+        assertThat(cluster.commands())
+                .filteredOn(Command::hasPut)
+                .allMatch(put -> put.getVersion() < FormatVersions.EIGHTH);
+    }
+
+    @Test
+    void commandsWithoutASessionAndReadsQueueToo() {
+        KeyValues keys = StateClient.over(client, OPTIONS, time).keyValues();
+        bulkMillis = 1_500;
+        assertThat(put(keys, 20_000).stream().map(this::done).toList()).isSorted();
+        assertThat(start(20_000, i -> keys.getAsync("key", ReadConsistency.LINEARIZABLE)))
+                .allMatch(read -> done(read).isPresent());
+        assertThat(maxInFlight).isEqualTo(4_096);
+    }
+
+    @Test
+    void onlyCommandsBeyondTheCapacityAreRejectedAndItComesBack() {
+        Session session = open();
+        byte[] value = new byte[1 << 20];
+        for (int round = 0; round < 2; round++) {
+            List<CompletableFuture<Long>> accepted =
+                    start(63, i -> session.keyValues().putAsync("key", value));
+            assertThatThrownBy(() -> done(session.keyValues().putAsync("rejected", value)))
+                    .hasCauseInstanceOf(NotAppliedException.class)
+                    .hasMessageContaining("put 'rejected' was not sent")
+                    .hasMessageContaining("67108864 bytes")
+                    .hasMessageContaining("retry");
+            accepted.forEach(this::done);
+        }
+    }
+
+    @Test
+    void releasesAndTheCloseDoNotWaitForQueuedCommands() {
+        Session session = open();
+        LockGrant lock = done(session.locks().acquireAsync("lock", Duration.ofMinutes(1), Duration.ZERO))
+                .orElseThrow();
+        bulkMillis = 1_500;
+        List<CompletableFuture<Long>> puts = put(session.keyValues(), 2_000);
+        assertThat(done(session.locks().releaseAsync(lock.id()))).isTrue();
+        assertThat(puts).noneMatch(CompletableFuture::isDone);
+
+        done(session.closeAsync());
+        assertThat(cluster.commands()).anyMatch(Command::hasCloseSession).noneMatch(Command::hasPut);
+        assertThatThrownBy(() -> done(puts.get(1_999))).hasMessageContaining("is closed");
+    }
+
+    @Test
+    void aDeregistrationDoesNotOvertakeItsRegistration() {
+        Session session = open();
+        bulkMillis = 100;
+        List<CompletableFuture<Long>> puts = put(session.keyValues(), 1_000);
+        CompletableFuture<Long> registered =
+                session.services().registerAsync(ServiceInstance.of("shop", "a", "host", 1));
+        assertThat(done(session.services().deregisterAsync("shop", "a"))).isTrue();
+        assertThat(registered).isCompleted();
+        assertThat(puts).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void aQueueThatDoesNotMoveFailsWithinTheRequestTimeout() {
+        Session session = open();
+        bulkMillis = 60_000;
+        List<CompletableFuture<Long>> puts = put(session.keyValues(), 2_000);
+        time.advance(5_100);
+        assertThat(puts).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThatThrownBy(puts.get(1_999)::join)
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("was not sent: it was queued");
+    }
+
+    @Test
+    void aKeepAliveWhoseResponseIsLateStillRenewsFromWhenItWasSent() {
+        Session session = open();
+        long id = session.id();
+        List<SessionState> states = new ArrayList<>();
+        session.addListener(states::add);
+        upkeepMillis = 3_500;
+        time.advance(6_600);
+        assertThat(states).containsExactly(SessionState.CONNECTED, SessionState.SUSPENDED, SessionState.CONNECTED);
+        assertThat(session.remaining())
+                .as("it was sent after a third of the TTL")
+                .isBetween(Duration.ofMillis(5_300), Duration.ofMillis(5_320));
+
+        time.advance(60_000);
+        assertThat(states).doesNotContain(SessionState.LOST);
+        assertThat(session.id()).isEqualTo(id);
+    }
+}

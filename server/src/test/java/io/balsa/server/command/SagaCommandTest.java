@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -101,6 +102,25 @@ class SagaCommandTest {
             assertThat(run("saga", "list", "mails", "--output", "json").json()).containsEntry("sagas", List.of());
             assertThat(run("saga", "list", "mails", "--all").out()).contains("mails/47/11  done");
         }
+    }
+
+    @Test
+    void aTakeoverIsShown() {
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        Saga<String> saga =
+                Saga.named("died").finalStep("a", call -> hangs.get()).build();
+        Session dying = node.node().openSession();
+        try (Sagas first = Sagas.on(dying, saga)) {
+            first.start(saga, "1", "");
+            dying.close();
+            hangs.complete(null);
+        }
+        try (Sagas next = Sagas.on(session, saga)) {
+            next.awaitEnd(saga, "1", JarProcess.PATIENCE);
+        }
+
+        assertThat(run("saga", "show", "died/1").out()).contains("taken over once from a process that died");
+        assertThat(run("saga", "show", "died/1", "--output", "json").out()).contains("\"takeovers\":1");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.balsa.server.limits;
 
 import static io.balsa.server.limits.RequestLimits.putOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.access.Grant;
@@ -8,9 +10,17 @@ import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.transaction.saga.Saga;
+import io.balsa.transaction.saga.SagaMetrics;
+import io.balsa.transaction.saga.SagaState;
 import io.balsa.transaction.saga.Sagas;
+import io.balsa.transaction.saga.StepOptions;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
 /** The rows of the Java client, of sagas and of users. The loads find out where the code has those limits that are no public constants. */
@@ -27,6 +37,8 @@ final class FeatureLimits {
             Limit.of("input of a saga", budget -> 64 << 10)
                     .java((trial, limit) ->
                             trial.boundary(limit, "65536", n -> start(trial, "input", "" + n, "x".repeat(n)))),
+            Limit.of("threads of a process that hang in steps of sagas", budget -> 256)
+                    .java((trial, limit) -> trial.expect(() -> hang(trial, limit))),
             Limit.of("users, roles and tokens", StateLimit.ACCESS_BYTES).java((trial, limit) -> {
                 StateClient client = StateClient.connect(
                         trial.cluster().addresses(),
@@ -44,6 +56,35 @@ final class FeatureLimits {
             }));
 
     private FeatureLimits() {}
+
+    /** One below the limit, a step still begins. At the limit, the process executes no further saga. */
+    private static void hang(Trial trial, long limit) {
+        CompletableFuture<Void> socket = new CompletableFuture<>();
+        StepOptions once = StepOptions.defaults().withAttempts(1).withTimeout(Duration.ofMillis(10));
+        Saga<String> saga = Saga.named("hangs")
+                .finalStep("only", call -> socket.join(), once)
+                .build();
+        ExecutorService workers = Executors.newCachedThreadPool();
+        SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+        try (Sagas sagas =
+                Sagas.builder(trial.session()).execute(saga).workers(workers).build()) {
+            new SagaMetrics(sagas).bindTo(metrics);
+            Gauge abandoned = metrics.get("balsa.sagas.threads.abandoned").gauge();
+            trial.acceptsAll((int) limit - 1, 16, i -> sagas.startAsync(saga, "" + i, ""));
+            await().atMost(trial.timeout()).until(() -> abandoned.value() == limit - 1);
+            sagas.start(saga, "last", "");
+            await().atMost(trial.timeout()).until(() -> abandoned.value() == limit);
+            sagas.start(saga, "past", "");
+            await().atMost(trial.timeout())
+                    .until(() ->
+                            sagas.find(saga, "past").orElseThrow().runnerLock().isEmpty());
+            assertThat(sagas.find(saga, "past").orElseThrow().state()).isEqualTo(SagaState.RUNNING);
+        } finally {
+            socket.complete(null);
+            workers.shutdown();
+        }
+        trial.session().keyValues().deletePrefix("saga/hangs/");
+    }
 
     private static CompletableFuture<?> start(Trial trial, String name, String id, String input) {
         Saga<String> saga = Saga.named(name).finalStep("only", call -> {}).build();

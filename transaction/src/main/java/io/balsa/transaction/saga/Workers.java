@@ -174,6 +174,7 @@ final class Workers {
     private void check() {
         List<Call> hanging = new ArrayList<>();
         Optional<String> obstacle;
+        boolean hasChanged;
         synchronized (this) {
             checks++;
             isCheckScheduled = false;
@@ -189,13 +190,14 @@ final class Workers {
                 scheduleCheck();
             }
             obstacle = obstacle();
+            hasChanged = obstacle.isEmpty() != isAvailable;
+            isAvailable = obstacle.isEmpty();
         }
         hanging.forEach(this::report);
-        if (obstacle.isEmpty() != isAvailable) {
+        if (hasChanged) {
             obstacle.ifPresentOrElse(
                     why -> LOG.error("this process leaves its sagas to others: {}", why),
                     () -> LOG.info("this process executes sagas again"));
-            isAvailable = obstacle.isEmpty();
             onAvailabilityChange.run();
         }
         startSpareThreads();
@@ -274,7 +276,7 @@ final class Workers {
         /** Returns whether the step ended by itself. */
         @SuppressWarnings("ResultOfMethodCallIgnored")
         synchronized boolean end() {
-            // Whoever set the flag meant this step, and not the next one on this thread.
+            // The flag was meant for this step, also if the step set it, and not for the next one on this thread.
             Thread.interrupted();
             if (!isOver) {
                 isOver = true;

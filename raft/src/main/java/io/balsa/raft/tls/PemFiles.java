@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads certificates and private keys from PEM files. Each failure says how to mend the file. */
 final class PemFiles {
@@ -130,7 +131,7 @@ final class PemFiles {
             if (Files.size(file) > MAX_BYTES) {
                 throw new TlsFileException(file, "is larger than 1 MiB; is this the right file?", null);
             }
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
+            return normalized(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
             throw new TlsFileException(file, "no such file", e);
         } catch (AccessDeniedException e) {
@@ -139,6 +140,22 @@ final class PemFiles {
             String problem = Files.isDirectory(file) ? "is a directory" : "can't be read: " + e;
             throw new TlsFileException(file, problem, e);
         }
+    }
+
+    /**
+     * The text without what editors add, and the JDK's parser rejects: blank lines, spaces around lines, and byte-order marks, of which a chain has
+     * several if its files were concatenated. Windows PowerShell writes UTF-16.
+     */
+    private static String normalized(byte[] content) {
+        String bytes = new String(content, StandardCharsets.ISO_8859_1);
+        boolean isUtf16 = bytes.startsWith("\u00FF\u00FE") || bytes.startsWith("\u00FE\u00FF");
+        return new String(content, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\uFEFF", "")
+                .replace("-----" + CERTIFICATE, "-----\n" + CERTIFICATE)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     private static String owner(Path file) {

@@ -3,9 +3,11 @@ package io.balsa.server.command;
 import io.balsa.server.ByteOrderMark;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
+import io.balsa.server.TextFiles;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ final class NewPassword {
         }
         Console console = System.console();
         return console == null
-                ? fromStandardInput(user)
+                ? piped(user, System.in)
                 : typed(user, prompt -> Optional.ofNullable(console.readPassword("%s", prompt))
                         .map(String::new));
     }
@@ -54,10 +56,19 @@ final class NewPassword {
         return PasswordPrompt.exactly(password);
     }
 
-    private static String fromStandardInput(String user) {
+    static String piped(String user, InputStream input) {
         try {
-            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            String password = line == null ? "" : ByteOrderMark.cutFrom(line);
+            BufferedReader lines =
+                    new BufferedReader(new InputStreamReader(TextFiles.utf8(input), StandardCharsets.UTF_8));
+            String password = "";
+            // It reads no further than the password, since the writer may keep the pipe open.
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                String text = ByteOrderMark.cutFrom(line);
+                password = text.isEmpty() ? password : text;
+                if (!password.isBlank()) {
+                    break;
+                }
+            }
             if (password.isEmpty()) {
                 throw failure("standard input has no password for " + user + "; write it there, or use " + OPTION);
             }

@@ -1,19 +1,17 @@
 package io.balsa.server.command;
 
-import io.balsa.server.ByteOrderMark;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
+import io.balsa.server.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 
-/** A file whose only line is a password or a token. */
+/** A file whose only line, apart from blank ones, is a password or a token. */
 final class SecretFile {
     private static final int MAX_BYTES = 4_096;
 
@@ -40,21 +38,18 @@ final class SecretFile {
         }
         String text;
         try {
-            text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(content))
-                    .toString();
-        } catch (CharacterCodingException e) {
+            text = TextFiles.decode("it", content);
+        } catch (IllegalArgumentException e) {
             throw failure(option, file, "is no text in UTF-8");
         }
-        String line = ByteOrderMark.cutFrom(text).replaceFirst("\r?\n\\z", "");
-        if (line.isEmpty()) {
+        List<String> lines = TextFiles.filledLines(text);
+        if (lines.isEmpty()) {
             throw failure(option, file, "is empty");
         }
-        if (line.indexOf('\n') >= 0) {
+        if (lines.size() > 1) {
             throw failure(option, file, "has several lines, and must have only one");
         }
-        return line;
+        return lines.get(0);
     }
 
     private static CommandFailure failure(String option, Path file, String reason) {

@@ -1,10 +1,10 @@
 package io.balsa.server.config;
 
 import io.balsa.raft.storage.FileOwners;
+import io.balsa.server.TextFiles;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -100,10 +100,11 @@ final class ConfigTree {
             if (Files.isRegularFile(file) && Files.size(file) > MAX_FILE_BYTES) {
                 throw ConfigException.of(file, "larger than " + MAX_FILE_BYTES + " bytes; is this the right file?");
             }
-            return Files.readString(file);
+            // YAML rejects a tab even in a line that has nothing else.
+            return TextFiles.decode("the file", Files.readAllBytes(file)).replaceAll("(?m)^[ \\t]++$", "");
         } catch (NoSuchFileException e) {
             throw ConfigException.of(file, "no such file");
-        } catch (CharacterCodingException e) {
+        } catch (IllegalArgumentException e) {
             throw ConfigException.of(file, "not UTF-8 text");
         } catch (AccessDeniedException e) {
             throw ConfigException.of(file, FileOwners.refusalOf(file));

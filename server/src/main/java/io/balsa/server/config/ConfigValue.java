@@ -3,14 +3,13 @@ package io.balsa.server.config;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.NodeId;
-import io.balsa.server.ByteOrderMark;
 import io.balsa.server.DurationFormat;
+import io.balsa.server.TextFiles;
 import io.balsa.server.UserPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -62,7 +61,7 @@ record ConfigValue(Path file, int line, String path, String written, String text
     }
 
     /**
-     * A secret: the text itself, or with {@code file:/path} the content of that file without the last line end. No message has it, and
+     * A secret: the text itself, or with {@code file:/path} the content of that file without blank lines and the last line end. No message has it, and
      * {@link #wrong} must not get it. Messages show the path as it is written, since a variable may hold the secret itself in its place.
      */
     String secret() {
@@ -83,8 +82,9 @@ record ConfigValue(Path file, int line, String path, String written, String text
             if (read.length > MAX_SECRET_BYTES) {
                 throw wrong(name + " has more than " + MAX_SECRET_BYTES + " bytes; is this the right file?");
             }
-            return ByteOrderMark.cutFrom(new String(read, StandardCharsets.UTF_8))
-                    .replaceFirst("\\r?\\n\\z", "");
+            return String.join("\n", TextFiles.filledLines(TextFiles.decode(name, read)));
+        } catch (IllegalArgumentException e) {
+            throw wrong(name + " is not UTF-8 text");
         } catch (NoSuchFileException e) {
             throw wrong("there is no file " + name);
         } catch (IOException e) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.server.CommandFailure;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +38,15 @@ class NewPasswordTest {
         assertThatThrownBy(() -> NewPassword.typed("shop", terminal("gr\ufffd\ufffde", "gr\ufffd\ufffde")))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("not in UTF-8");
+    }
+
+    @Test
+    void blankLinesBeforeAPipedPasswordDoNotCount() {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            byte[] input = "\ufeff\r\n \r\na b\r\n\r\n".getBytes(charset);
+            assertThat(NewPassword.piped("shop", new ByteArrayInputStream(input)))
+                    .isEqualTo("a b");
+        }
     }
 
     /** Newer versions of Java have a console also for a pipe, which may have one line. */

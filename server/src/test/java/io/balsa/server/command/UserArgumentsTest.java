@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.port.Credentials;
 import io.balsa.server.CommandFailure;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +98,18 @@ class UserArgumentsTest {
                 .contains(Credentials.password("alice", "open sesame"));
         assertThat(credentials("", NO_FILE, file, NO_VARIABLES)).contains(Credentials.token("open sesame"));
         isRefused("is empty", "a", Optional.of(file("\ufeff\n")), NO_FILE, NO_VARIABLES);
+    }
+
+    @Test
+    void blankLinesAndUtf16ChangeNoSecretButItsSpacesStay() throws IOException {
+        String saved = "\ufeff\r\n open sesame \r\n\r\n  \r\n";
+        Path utf16 = Files.write(folder.resolve("utf-16"), saved.getBytes(StandardCharsets.UTF_16LE));
+        for (Path file : List.of(file(saved), utf16)) {
+            assertThat(credentials("alice", Optional.of(file), NO_FILE, NO_VARIABLES))
+                    .contains(Credentials.password("alice", " open sesame "));
+        }
+        assertThat(credentials("alice", Optional.of(file("  \n")), NO_FILE, NO_VARIABLES))
+                .contains(Credentials.password("alice", "  "));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.balsa.server.support.Transcript;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -233,6 +234,17 @@ class ServerConfigTest {
         Path file = directory.resolve("node.yaml");
         Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0});
         assertThatThrownBy(() -> ServerConfig.read(file)).hasMessage(file + ": not UTF-8 text");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void readsAFileAsWindowsSavesIt(String charset) throws IOException {
+        String saved = ("\ufeff\n" + GOOD.replace("\n", "\n \t\n")).replace("\n", "\r\n");
+        Path file = Files.write(directory.resolve("saved.yaml"), saved.getBytes(Charset.forName(charset)));
+        assertThat(ServerConfig.read(file))
+                .usingRecursiveComparison()
+                .ignoringFields("file")
+                .isEqualTo(read(GOOD));
     }
 
     private ServerConfig read(String text) throws IOException {

@@ -2,12 +2,11 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.storage.EncryptionKey;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.server.ByteOrderMark;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
+import io.balsa.server.TextFiles;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -29,11 +28,9 @@ final class BackupKey {
         }
         try {
             return EncryptionKeys.of(EncryptionKey.parse(
-                    ByteOrderMark.cutFrom(Files.readString(file)).strip()));
+                    TextFiles.decode("it", Files.readAllBytes(file)).strip()));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, "--key-file " + file + ": " + e.getMessage(), e);
-        } catch (CharacterCodingException e) {
-            throw new CommandFailure(ExitCode.USAGE, "--key-file " + file + ": it is not a text", e);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.USAGE, "--key-file " + file + " cannot be read: " + FileTrouble.reasonOf(e), e);

@@ -84,7 +84,10 @@ public final class HistoryReader {
                     throw new HistoryFormatException(
                             source, lineNumber, "the line has more than " + MAX_LINE_CHARS + " characters");
                 }
-                line.append((char) c);
+                // Editors on Windows put a byte-order mark before a text.
+                if (c != '\uFEFF' || !line.isEmpty()) {
+                    line.append((char) c);
+                }
             }
         } catch (MalformedInputException e) {
             throw new HistoryFormatException(source, lineNumber, "it is not UTF-8 text", e);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,14 @@ class HistoryFormatTest {
                 .isEqualTo("{\"client\":\"c1\",\"op\":\"put\",\"key\":\"k\",\"args\":[\"v\"],\"call\":3,\"return\":9,"
                         + "\"status\":\"ok\",\"output\":null}");
         assertThat(HistoryWriter.line(operation.asUnknown())).doesNotContain("return");
+    }
+
+    @Test
+    void aFileMayBeSavedOnWindows() throws IOException {
+        Operation operation = new Operation("c1", "put", "k", List.of("v"), 3, 9, Status.OK, null);
+        Path file = Files.writeString(
+                directory.resolve("saved.jsonl"), "\ufeff" + HistoryWriter.line(operation) + "\r\n\r\n");
+        assertThat(HistoryReader.read(file)).isEqualTo(new History(List.of(operation)));
     }
 
     @Test

@@ -19,7 +19,9 @@ import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -228,6 +230,36 @@ class CommandsTest {
         assertThat(succeed("kv", "import", file.toString())).isEqualTo("wrote 5000 keys\n");
         assertThat(succeed("kv", "count", "many/")).isEqualTo("5000\n");
         assertThat(succeed("kv", "export", "many/").lines()).hasSize(5_000).isSorted();
+    }
+
+    @Test
+    @Tag("slow")
+    void anExportIsCompleteThoughItsReaderOverflowsTheHistory() {
+        IntStream.range(0, 6).forEach(i -> keys().put("page/" + i, "v".repeat(1 << 20)));
+        StringWriter out = new StringWriter() {
+            @Override
+            public void write(String text, int from, int length) {
+                for (int i = 0; getBuffer().isEmpty() && i < 34; i++) {
+                    keys().put("large", new byte[1 << 20]);
+                }
+                super.write(text, from, length);
+            }
+        };
+        assertThat(run(out, new StringWriter(), "kv", "export", "page/")).isZero();
+        assertThat(out.toString().lines().count()).isEqualTo(6);
+    }
+
+    @Test
+    void aTransactionMayBeSavedByPowerShell() {
+        InputStream before = System.in;
+        try {
+            System.setIn(
+                    new ByteArrayInputStream("\ufeff\r\nthen put a größe\r\n\r\n".getBytes(StandardCharsets.UTF_16LE)));
+            Cli.run("txn", "--cluster=" + node.node().clientAddress(), "-").succeeded();
+        } finally {
+            System.setIn(before);
+        }
+        assertThat(keys().get("a").orElseThrow().text()).isEqualTo("größe");
     }
 
     // ---- outputs that end ------------------------------------------------------------------------------------------

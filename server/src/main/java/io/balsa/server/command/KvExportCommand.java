@@ -1,16 +1,17 @@
 package io.balsa.server.command;
 
-import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.DaemonThreads;
+import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
-import io.balsa.server.json.JsonWriter;
-import io.balsa.server.json.KeyJson;
-import io.balsa.statemachine.session.KeyPage;
-import io.balsa.statemachine.session.KeyRange;
-import io.balsa.statemachine.session.KeyValues;
+import io.balsa.server.FileTrouble;
+import io.balsa.server.keyfiles.KeyExport;
+import io.balsa.server.keyfiles.KeyFile;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,9 +25,18 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints keys and their values as JSON, one in each line: {\"key\":\"a\",\"value\":\"text\"}, or valueBase64 if the value is "
                     + "not text. All of them are shown as they were at one revision.",
+            "An export that fails ends with a line {\"error\":…}, at which an import fails too.",
             "`kv import` reads these lines. `backup save` also saves locks, services, counters and users."
         })
 final class KvExportCommand implements Callable<Integer> {
+    private static final int CHUNK_CHARS = 1 << 16;
+    private static final long LAST_LINE_TIMEOUT_SECONDS = 2;
+
+    /** Held while whole lines are written. */
+    private final Lock writing = new ReentrantLock(true);
+
+    private final StringBuilder chunk = new StringBuilder();
+
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
@@ -47,32 +57,67 @@ final class KvExportCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
 
+    @SuppressWarnings("try") // the resource is only used by being open
     @Override
     public Integer call() {
-        return cluster.request(client -> {
-            KeyValues values = client.keyValues();
-            KeyRange range = KeyRange.of(prefix).atRevision(revision).withValues();
-            KeyPage page = values.page(range);
-            while (page.more()) {
-                range = range.after(page);
-                // The cluster reads the next page while this one is printed: it keeps a revision only for a while.
-                CompletableFuture<KeyPage> next = values.pageAsync(range, ReadConsistency.LINEARIZABLE);
-                if (!print(page)) {
-                    return ExitCode.OK.code();
+        try (Signals signals = Signals.handle(this::stop)) {
+            cluster.send(client -> {
+                try {
+                    KeyExport.print(client.keyValues(), prefix, revision, cluster.timeout(), this::print);
+                } catch (IOException e) {
+                    throw new CommandFailure(
+                            ExitCode.FAILURE,
+                            "the export needs a temporary file in " + System.getProperty("java.io.tmpdir") + ": "
+                                    + FileTrouble.reasonOf(e)
+                                    + "; BALSA_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY names another directory",
+                            e);
                 }
-                page = AvailableServices.await(next);
-            }
-            print(page);
+            });
+            flush();
             return ExitCode.OK.code();
-        });
+        } catch (RuntimeException | Error failure) {
+            // A pipeline has the exit code of its last command, so the import must learn of this.
+            write(KeyFile.failureLine(String.valueOf(failure.getMessage())) + "\n");
+            throw failure;
+        }
     }
 
     /** Returns false if no process reads the output any more, or it can't be written; {@code main} finds the exit code for that. */
-    private boolean print(KeyPage page) {
-        PrintWriter out = command.commandLine().getOut();
-        out.print(page.keys().stream()
-                .map(key -> JsonWriter.write(KeyJson.exported(key)) + "\n")
-                .collect(Collectors.joining()));
-        return !out.checkError();
+    private boolean print(String line) {
+        chunk.append(line).append('\n');
+        return chunk.length() < CHUNK_CHARS || flush();
+    }
+
+    private boolean flush() {
+        boolean isWritten = write(chunk.toString());
+        chunk.setLength(0);
+        return isWritten;
+    }
+
+    private boolean write(String lines) {
+        writing.lock();
+        try {
+            PrintWriter out = command.commandLine().getOut();
+            out.print(lines);
+            return !out.checkError();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** The reader may have stopped reading, so the last line is written by another thread, and not awaited for long. */
+    private void stop(Signals.Signal signal) {
+        Thread lastLine = DaemonThreads.create("balsa-export-stop", () -> {
+            // Never unlocked: no line may follow.
+            writing.lock();
+            write(KeyFile.failureLine("it was stopped by SIG" + signal.name()) + "\n");
+        });
+        lastLine.start();
+        try {
+            TimeUnit.SECONDS.timedJoin(lastLine, LAST_LINE_TIMEOUT_SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        Runtime.getRuntime().halt(signal.exitCode());
     }
 }

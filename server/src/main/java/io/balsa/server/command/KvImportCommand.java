@@ -4,68 +4,114 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
 import io.balsa.server.json.JsonObject;
+import io.balsa.server.keyfiles.KeyFile;
 import io.balsa.statemachine.session.Session;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kv import}: writes keys from the lines of {@code kv export}. */
+/** {@code kv import}: writes keys from a file of {@code kv export} or of another program. */
 @Command(
         name = "import",
         description = {
-            "Writes the keys and values that `kv export` has printed. All other keys stay.",
+            "Writes the keys and values of a file. All other keys stay.",
+            "It reads what `kv export`, `consul kv export` and `etcdctl get --prefix -w json` print, and .properties files.",
             "If it fails, it names the line, and can simply be run again.",
-            "A value with a TTL lives for what was left of it. Values that end with a session are left out, since their session is "
-                    + "another cluster's."
+            "A value with a TTL lives for what was left of it. Values that end with a session, or with a lease of etcd, are left out, since "
+                    + "that belongs to another cluster."
         })
 final class KvImportCommand extends ClusterCommand {
     @Parameters(
             paramLabel = "FILE",
             arity = "0..1",
             defaultValue = "-",
-            description = "The lines. Default: standard input.")
+            description = "The file. Default: standard input.")
     private Path file;
 
     @Option(
             names = "--keep",
-            description = "Keep the values of keys that exist. Without it, they get those of the lines.")
+            description = "Keep the values of keys that exist. Without it, they get those of the file.")
     private boolean keepsExisting;
 
-    @SuppressWarnings("try") // the resources are only used by being open
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            defaultValue = "",
+            description = "Put this before each key, such as config/shop/.")
+    private String prefix;
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Check the file and print its keys and values, but write nothing. It needs a cluster only with --keep.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--properties",
+            description =
+                    "Read the input as Java properties. Without it, that needs a file named *.properties, or name=value in each line.")
+    private boolean isProperties;
+
     @Override
     public Integer call() {
-        try (InputStream lines = file.toString().equals("-") ? System.in : Files.newInputStream(file);
+        try (InputStream input = file.toString().equals("-") ? System.in : Files.newInputStream(file)) {
+            if (!isDryRun) {
                 // It repeats writes whose answer was lost, for example because the leader has failed.
-                Session session = cluster.connect()) {
-            KeyImport keys = new KeyImport(session.keyValues(), keepsExisting);
-            try (Signals signals = Signals.handle(signal -> stop(keys, signal))) {
-                KeyImport.Counts counts = keys.run(new BufferedInputStream(lines));
-                Map<String, Object> json = new JsonObject()
-                        .with("written", counts.written())
-                        .with("kept", counts.kept())
-                        .with("leftOut", counts.leftOut());
-                output.print(
-                        json,
-                        "wrote " + counts.written() + (counts.written() == 1 ? " key" : " keys")
-                                + (counts.kept() == 0 ? "" : ", kept " + counts.kept())
-                                + (counts.leftOut() == 0 ? "" : ", left out " + counts.leftOut() + " of sessions"));
-                return ExitCode.OK.code();
+                try (Session session = cluster.connect()) {
+                    run(input, KeyImport.into(session.keyValues(), keepsExisting));
+                }
+            } else if (keepsExisting) {
+                cluster.send(client -> run(input, new DryRun(Optional.of(client.keyValues()), output)));
+            } else {
+                run(input, new DryRun(Optional.empty(), output));
             }
+            return ExitCode.OK.code();
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.INPUT_UNREADABLE, file + " cannot be read: " + FileTrouble.reasonOf(e), e);
         }
     }
 
+    @SuppressWarnings("try") // the resource is only used by being open
+    private void run(InputStream input, KeyImport.Target target) {
+        KeyImport keys = new KeyImport(target, prefix);
+        try (Signals signals = Signals.handle(signal -> stop(keys, signal))) {
+            print(keys.run(
+                    new KeyFile(input),
+                    isProperties || file.toString().toLowerCase(Locale.ROOT).endsWith(".properties")));
+        }
+    }
+
+    private void print(KeyImport.Counts counts) {
+        Map<String, Object> json = new JsonObject()
+                .with("written", counts.written())
+                .with("kept", counts.kept())
+                .with("leftOut", counts.leftOut())
+                .withIf(isDryRun, "dryRun", true);
+        output.print(
+                json,
+                (isDryRun ? "would write " : "wrote ")
+                        + counts.written()
+                        + (counts.written() == 1 ? " key" : " keys")
+                        + (counts.kept() == 0 ? "" : (isDryRun ? ", keep " : ", kept ") + counts.kept())
+                        + (counts.leftOut() == 0
+                                ? ""
+                                : (isDryRun ? ", leave out " : ", left out ") + counts.leftOut() + " of sessions"));
+        if (counts.withFlags() > 0) {
+            output.note("Consul's flags are not imported; " + counts.withFlags() + " of the keys had some");
+        }
+    }
+
     /** The main thread may wait for input, which nothing can interrupt. */
     private void stop(KeyImport keys, Signals.Signal signal) {
-        output.note("stopped: at least " + KeyImport.soFar(keys.written()));
+        output.note("stopped: " + (isDryRun ? "" : "at least ") + keys.soFar());
         Runtime.getRuntime().halt(signal.exitCode());
     }
 }

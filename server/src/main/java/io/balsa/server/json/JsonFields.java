@@ -68,6 +68,11 @@ public final class JsonFields {
         });
     }
 
+    /** Whether a number of any size is zero or missing. */
+    public boolean isZero(String name) {
+        return field(name, BigDecimal.class, "a number").orElse(BigDecimal.ZERO).signum() == 0;
+    }
+
     public Optional<Duration> duration(String name) {
         return text(name).map(text -> {
             try {

@@ -125,10 +125,16 @@ public final class KeyJson {
 
     /** What another cluster needs for the same key: equal keys and values have equal texts at any time. */
     public static Map<String, Object> exported(KeyInfo key) {
-        return new JsonObject()
-                .with("key", key.key())
-                .withAll(value(key.value()))
-                .withAll(life(key.session(), key.remaining()));
+        return exported(key.key(), key.value(), life(key.session(), key.remaining()));
+    }
+
+    /** Like {@link #exported(KeyInfo)}. */
+    public static Map<String, Object> exported(KeyValue key) {
+        return exported(key.key(), key.value(), life(key.session(), key.remaining()));
+    }
+
+    private static Map<String, Object> exported(String key, byte[] value, Map<String, Object> life) {
+        return new JsonObject().with("key", key).withAll(value(value)).withAll(life);
     }
 
     /** Whether a list has only the beginning of a value. */

@@ -1,0 +1,191 @@
+package io.balsa.server.keyfiles;
+
+import io.balsa.server.TextFiles;
+import io.balsa.server.json.JsonFields;
+import io.balsa.server.json.JsonReader;
+import io.balsa.server.json.JsonWriter;
+import io.balsa.statemachine.StateLimit;
+import io.balsa.statemachine.session.UnicodeText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the keys of a file, one at a time, so that it may be of any length. The content tells the format: the lines of {@code kv export}, the JSON of
+ * {@code consul kv export} or {@code etcdctl get -w json}, or properties.
+ *
+ * <p>All three kinds of JSON have the fields {@code key} and {@code value}, but only Balsa's value is text. So a value is decoded as base64 only where
+ * another field shows its origin, and never by its looks.
+ */
+public final class KeyFile {
+    private static final String ERROR = "error";
+    private static final List<String> FIELDS = List.of("key", "value", "valueBase64", "remainingMillis", "session");
+    private static final List<String> CONSUL_FIELDS = List.of("key", "flags", "value", "namespace", "partition");
+    private static final List<String> ETCD_FIELDS =
+            List.of("key", "value", "create_revision", "mod_revision", "version", "lease");
+    private static final Pattern ETCD_RESPONSE = Pattern.compile("\\{\\s*\"(header|kvs|count|more)\"\\s*");
+    /** As {@code jq} prints an object. */
+    private static final Pattern SEVERAL_LINES = Pattern.compile("\\{\\s*\n.*", Pattern.DOTALL);
+
+    private final InputStream source;
+    private long line = 1;
+
+    /** @param source not closed */
+    public KeyFile(InputStream source) {
+        this.source = source;
+    }
+
+    /** The last line of an export that has failed. An import rejects it, also one of an earlier version. */
+    public static String failureLine(String reason) {
+        return JsonWriter.write(Map.of(ERROR, reason));
+    }
+
+    /** Where the key begins that was read last, or the error. */
+    public long line() {
+        return line;
+    }
+
+    /**
+     * Reads all keys.
+     *
+     * @param isProperties whether the file is known to have properties. Otherwise they are recognised only if each has the form {@code name=value}
+     * @throws IllegalArgumentException with a message for the user, if the content is wrong
+     */
+    public void read(boolean isProperties, Consumer<KeyEntry> keys) throws IOException {
+        JsonInput input = new JsonInput(TextFiles.utf8(source));
+        int first = input.skipSpace();
+        if (isProperties || (first != '{' && first != '[')) {
+            readProperties(input, isProperties, keys);
+            return;
+        }
+        while (input.skipSpace() != JsonInput.END) {
+            line = input.line();
+            String start = input.peekToColon();
+            if (start.startsWith("[")) {
+                readArray(input, KeyFile::ofConsul, keys);
+            } else if (ETCD_RESPONSE.matcher(start).matches()) {
+                readEtcdResponse(input, keys);
+            } else {
+                keys.accept(
+                        ofAny(fields(SEVERAL_LINES.matcher(start).matches() ? input.readValue() : input.readLine())));
+            }
+        }
+    }
+
+    private void readProperties(JsonInput input, boolean isKnown, Consumer<KeyEntry> keys) throws IOException {
+        long linesBefore = input.line() - 1;
+        PropertiesFile properties = new PropertiesFile(isKnown, number -> line = linesBefore + number);
+        properties.read(input.readRest(PropertiesFile.MAX_BYTES), keys);
+    }
+
+    private void readArray(JsonInput input, Function<JsonFields, KeyEntry> decoder, Consumer<KeyEntry> keys)
+            throws IOException {
+        expect(input, '[');
+        if (input.skip(']')) {
+            return;
+        }
+        do {
+            input.skipSpace();
+            line = input.line();
+            keys.accept(decoder.apply(fields(input.readValue())));
+        } while (input.skip(','));
+        expect(input, ']');
+    }
+
+    private void readEtcdResponse(JsonInput input, Consumer<KeyEntry> keys) throws IOException {
+        expect(input, '{');
+        do {
+            Object name = JsonReader.read(input.readValue());
+            expect(input, ':');
+            if ("kvs".equals(name)) {
+                readArray(input, KeyFile::ofEtcd, keys);
+            } else if (Boolean.TRUE.equals(JsonReader.read(input.readValue())) && "more".equals(name)) {
+                throw new IllegalArgumentException("etcd has more keys than this file; run etcdctl without --limit");
+            }
+        } while (input.skip(','));
+        expect(input, '}');
+    }
+
+    private void expect(JsonInput input, char character) throws IOException {
+        if (!input.skip(character)) {
+            line = input.line();
+            throw new IllegalArgumentException("this is not valid JSON: '" + character + "' is missing"
+                    + (input.peek(0) == JsonInput.END ? "; the input is incomplete" : ""));
+        }
+    }
+
+    private static JsonFields fields(byte[] json) {
+        return JsonFields.of("it", JsonReader.read(json), "{\"key\":\"a\",\"value\":\"text\"}");
+    }
+
+    /** A tool such as {@code jq} may have taken the objects of Consul or etcd out of their array. */
+    private static KeyEntry ofAny(JsonFields fields) {
+        if (fields.has(ERROR)) {
+            throw new IllegalArgumentException("the export has failed, so keys are missing: "
+                    + fields.text(ERROR).orElse(""));
+        }
+        if (fields.has("flags")) {
+            return ofConsul(fields);
+        }
+        if (fields.has("create_revision") || fields.has("mod_revision")) {
+            return ofEtcd(fields);
+        }
+        fields.requireOnly(FIELDS);
+        return new KeyEntry(
+                text(fields, "key"),
+                fields.value()
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the field 'value' or 'valueBase64' is missing")),
+                fields.number("remainingMillis")
+                        .map(left -> Duration.ofMillis(Math.max(StateLimit.SHORTEST_TTL_MILLIS.value(), left))),
+                fields.number("session").isPresent(),
+                false);
+    }
+
+    private static KeyEntry ofConsul(JsonFields fields) {
+        if (!fields.has("flags")) {
+            throw new IllegalArgumentException(
+                    "an array must be as `consul kv export` prints it, with the fields key, flags"
+                            + " and value, in base64; if the values are plain text, give one object per line (jq -c '.[]')");
+        }
+        fields.requireOnly(CONSUL_FIELDS);
+        return new KeyEntry(
+                text(fields, "key"),
+                base64("value", fields.text("value").orElse("")),
+                Optional.empty(),
+                false,
+                !fields.isZero("flags"));
+    }
+
+    /** Like all of etcd's fields, the value is left out if it is empty. */
+    private static KeyEntry ofEtcd(JsonFields fields) {
+        fields.requireOnly(ETCD_FIELDS);
+        return new KeyEntry(
+                UnicodeText.decode("the key", base64("key", text(fields, "key"))),
+                base64("value", fields.text("value").orElse("")),
+                Optional.empty(),
+                !fields.isZero("lease"),
+                false);
+    }
+
+    private static String text(JsonFields fields, String name) {
+        return fields.text(name).orElseThrow(() -> new IllegalArgumentException("the field '" + name + "' is missing"));
+    }
+
+    private static byte[] base64(String name, String text) {
+        try {
+            return Base64.getDecoder().decode(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException(
+                    "the field '" + name + "' must be base64, as Consul and etcd write it: " + malformed.getMessage(),
+                    malformed);
+        }
+    }
+}

@@ -31,6 +31,7 @@ class DiskUseIT {
             cluster.setLogStorage("n1", kind);
             if (isEncrypted) {
                 cluster.encrypt("n1");
+                cluster.optimize();
             }
             cluster.startAll();
             SessionOptions options = SessionOptions.builder()

@@ -39,6 +39,7 @@ public final class JarCluster implements AutoCloseable {
     private final Map<String, Integer> httpPorts = new HashMap<>();
     private Supplier<List<String>> flags = ClassArchive::flags;
     private String moreConfiguration = "";
+    private String clientHost = "";
 
     private JarCluster(Path directory, int size) {
         this.directory = directory;
@@ -127,9 +128,19 @@ public final class JarCluster implements AutoCloseable {
         moreConfiguration += yaml;
     }
 
+    /** Sets {@code node.client_address} of all nodes from their next start on; empty for the default. */
+    public void advertise(String host) {
+        clientHost = host;
+    }
+
     /** Encrypts the data of a node from its next start on. */
     public void encrypt(String id) {
         encrypting.add(id);
+    }
+
+    /** Lets all nodes use the optimizing compiler from their next start on. Only its code has the CPU's instructions for AES. */
+    public void optimize() {
+        flags = () -> List.of("-XX:TieredStopAtLevel=4");
     }
 
     /** Sets the number of entries after which nodes take a snapshot, for nodes that start from now on. */
@@ -175,6 +186,7 @@ public final class JarCluster implements AutoCloseable {
                 + "\nsnapshot:\n  log_entries: " + snapshotEntries + "\n  kept_entries: " + snapshotEntries / 10
                 + "\nnode:\n  id: " + id + "\n  data_directory: \""
                 + dataDirectory(id) + "\"\n  client_port: " + clientPorts.get(id)
+                + (clientHost.isEmpty() ? "" : "\n  client_address: " + clientHost)
                 + (network.isPresent() ? "\n  bind_address: " + FaultyNetwork.REAL_HOST : "") + "\nnodes:\n");
         peerPorts.forEach((peer, port) ->
                 yaml.append("  - {id: " + peer + ", address: " + reachableHost() + ", port: " + port + "}\n"));

@@ -14,7 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
  */
 @AnalyzeClasses(
         packages = {"io.balsa.raft", "io.balsa.statemachine"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = {ImportOption.DoNotIncludeTests.class, NoGeneratedCode.class})
 class ClientArchitectureTest {
     @ArchTest
     static final ArchRule A_CLIENT_NEEDS_NO_STORAGE_AND_NO_NODE = noClasses()

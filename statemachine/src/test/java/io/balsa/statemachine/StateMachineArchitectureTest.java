@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** The state machine is deterministic, since it uses only deterministic classes (case 26). */
-@AnalyzeClasses(packages = "io.balsa.statemachine", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.balsa.statemachine",
+        importOptions = {ImportOption.DoNotIncludeTests.class, NoGeneratedCode.class})
 class StateMachineArchitectureTest {
     private static final String ROOT = "io.balsa.statemachine";
 

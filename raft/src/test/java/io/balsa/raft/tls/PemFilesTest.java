@@ -48,7 +48,10 @@ class PemFilesTest {
 
     @Test
     void readsTheKeysOfCertManager() throws GeneralSecurityException, IOException {
-        KeyPair pair = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+        KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+        // The format is the same for all sizes, and larger primes take seconds to find.
+        rsa.initialize(1024);
+        KeyPair pair = rsa.generateKeyPair();
         RSAPrivateCrtKey key = (RSAPrivateCrtKey) pair.getPrivate();
         byte[] numbers = Der.sequence(Stream.of(
                         BigInteger.ZERO,

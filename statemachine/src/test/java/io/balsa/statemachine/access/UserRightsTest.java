@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UserRightsTest {
@@ -61,11 +62,13 @@ class UserRightsTest {
     }
 
     @Test
+    @Tag("slow")
     void secretsMatchOnlyTheirHash() {
-        assertThat(Secrets.matches(Secrets.hash("päss"), "päss")).isTrue();
-        assertThat(Secrets.matches(Secrets.hash("päss"), "pass")).isFalse();
+        var hash = Secrets.hash("päss");
+        assertThat(Secrets.matches(hash, "päss")).isTrue();
+        assertThat(Secrets.matches(hash, "pass")).isFalse();
         assertThat(Secrets.matches(Secrets.hashOfNoPassword(), "päss")).isFalse();
-        assertThat(Secrets.hash("same")).isNotEqualTo(Secrets.hash("same"));
+        assertThat(Secrets.hash("päss")).isNotEqualTo(hash);
         assertThat(Secrets.newToken()).matches("balsa_[\\w-]{43}").isNotEqualTo(Secrets.newToken());
     }
 

@@ -82,7 +82,10 @@ final class Application {
      * @param parts of the POM
      */
     void build(String phase, String... parts) throws Exception {
-        Files.createDirectories(directory);
+        // Maven runs for seconds, in which the optimizing compiler only takes CPU time.
+        Files.writeString(
+                Files.createDirectories(directory.resolve(".mvn")).resolve("jvm.config"),
+                "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         Files.writeString(
                 directory.resolve("pom.xml"),
                 """

@@ -389,9 +389,12 @@ public abstract class ServiceDiscoveryContract extends ContractSuite<ServiceDisc
             }
         }
         assertThat(taken).hasSizeGreaterThan(SimilarNames.ALL.size() / 2);
-        for (ServiceInstance each : taken) {
-            awaitList(two, each.name(), each);
-        }
+        // One wait for all, since each wait begins with a delay.
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            for (ServiceInstance each : taken) {
+                assertThat(two.discover(each.name()).instances()).containsExactly(each);
+            }
+        });
     }
 
     @Test

@@ -4,13 +4,24 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Which modules the simulation may use. See ARCHITECTURE.md. */
-@AnalyzeClasses(packages = "io.balsa", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.balsa",
+        importOptions = {ImportOption.DoNotIncludeTests.class, SimulationArchitectureTest.HandWritten.class})
 class SimulationArchitectureTest {
+    /** Leaves out generated code and the tests of other modules, which take half of ArchUnit's time. */
+    static final class HandWritten implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar") && !location.contains("/proto/");
+        }
+    }
+
     /** So that an application that tests its own state machine needs neither locks nor a server. */
     @ArchTest
     static final ArchRule SIMULATION_STANDS_ON_RAFT_AND_STATE_MACHINE = noClasses()

@@ -124,15 +124,25 @@
     <balsa.test.flags/>
     <!-- Whether Surefire prints its own lines about tests, for programs that read them. TestReport, of the module test-rules, prints shorter ones. -->
     <balsa.test.summary>false</balsa.test.summary>
-    <!-- Tests wait for disks and timers more than they compute, so three of their JVMs run side by side. -->
-    <balsa.test.forks>3</balsa.test.forks>
+    <!--
+      Tests wait for disks and timers more than they compute, so three test classes run side by side. Maven builds two modules at a time
+      (.mvn/maven.config), and TestSlots, of the module test-rules, keeps both together to this number.
+    -->
+    <balsa.test.concurrency>3</balsa.test.concurrency>
+    <!-- Test JVMs per module. Each takes seconds to warm up, so only modules with many tests have three. -->
+    <balsa.test.forks>2</balsa.test.forks>
     <!-- Most of their code runs too rarely to be worth the slow compiler, which would take a third of their time. -->
     <balsa.test.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.test.compiler>
     <!-- The jars of test classes, which other modules' tests use. They are not published: see the profile release. -->
     <balsa.test.jar.phase>package</balsa.test.jar.phase>
     <balsa.test.jar.type>test-jar</balsa.test.jar.type>
-    <!-- Error Prone looks for certain errors in tests. Its warnings take more than half of their compilation, and come with the profile slow. -->
-    <balsa.test.checks>-XepDisableAllWarnings</balsa.test.checks>
+    <!-- Empty in modules that name an annotation processor. In the others, javac would run whichever it finds among the libraries. -->
+    <balsa.annotation.processing>none</balsa.annotation.processing>
+    <!-- Whether to leave out the checks of the sources. See the profiles quick and compiled. -->
+    <balsa.checks.skip>false</balsa.checks.skip>
+    <spotless.check.skip>${balsa.checks.skip}</spotless.check.skip>
+    <enforcer.skip>${balsa.checks.skip}</enforcer.skip>
+    <forbiddenapis.skip>${balsa.checks.skip}</forbiddenapis.skip>
     <!-- The classes of the module test-rules. -->
     <balsa.test.rules>${maven.multiModuleProjectDirectory}/verification/test-rules/target/classes</balsa.test.rules>
     <!-- Which tests run, by tag. Those tagged slow and the integration tests (*IT) run with the profile slow. -->
@@ -549,8 +559,11 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
+            <!-- Loads Error Prone once for the whole build. As a plugin of javac it would be loaded and warmed up for each compilation. -->
+            <compilerId>javac-with-errorprone</compilerId>
             <release>17</release>
             <parameters>true</parameters>
+            <proc>${balsa.annotation.processing}</proc>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
             <!-- Payloads are byte arrays in records on purpose: handed over, never copied, never modified. -->
@@ -560,30 +573,23 @@
               <!-- A client command would otherwise spend a tenth of its time on making code that joins strings. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:ArrayRecordComponent:OFF</arg>
+              <arg>-XepDisableWarningsInGeneratedCode</arg>
+              <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
+              <arg>-Xep:ArrayRecordComponent:OFF</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>-XDstringConcat=inline</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF ${balsa.test.checks}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
+          <dependencies>
+            <dependency>
+              <groupId>org.codehaus.plexus</groupId>
+              <artifactId>plexus-compiler-javac-errorprone</artifactId>
+              <version>2.15.0</version>
+            </dependency>
+            <dependency>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${error-prone.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -614,7 +620,10 @@
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
             </additionalClasspathElements>
             <properties>
-              <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled = true
+                balsa.test.slots = ${balsa.test.concurrency}
+              </configurationParameters>
             </properties>
           </configuration>
         </plugin>
@@ -631,7 +640,10 @@
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
             </additionalClasspathElements>
             <properties>
-              <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled = true
+                balsa.test.slots = ${balsa.test.concurrency}
+              </configurationParameters>
             </properties>
           </configuration>
         </plugin>
@@ -680,7 +692,6 @@
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
               </palantirJavaFormat>
-              <removeUnusedImports/>
               <trimTrailingWhitespace/>
               <endWithNewline/>
             </java>
@@ -697,6 +708,35 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!--
+          The compiler checks only what it compiles, and classes that look up to date may come from ./balsa or the profile quick, which do not
+          check. Without its record of the last compilation, it compiles everything.
+        -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>force-compilation</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <skip>${balsa.checks.skip}</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/maven-status</directory>
+                  <includes>
+                    <include>**/inputFiles.lst</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -798,8 +838,7 @@
       <id>slow</id>
       <properties>
         <skipITs>false</skipITs>
-        <balsa.test.checks/>
-        <balsa.test.groups>slow</balsa.test.groups>
+        <balsa.test.groups>slow,lint</balsa.test.groups>
         <balsa.test.excluded.groups/>
       </properties>
     </profile>
@@ -824,6 +863,28 @@
       </properties>
     </profile>
     <profile>
+      <!-- For a second run on unchanged sources, as in .ci/run: uses the classes that the first run has compiled and checked. -->
+      <id>compiled</id>
+      <properties>
+        <balsa.checks.skip>true</balsa.checks.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <!-- It would compile each module again, since the jars of its dependencies are new. -->
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!--
         For the inner loop, and for `mvn -DskipTests install`, which only wants the artifacts: compile without Error Prone and
         without the checks of format and forbidden calls. `mvn verify` has all of them.
@@ -836,9 +897,7 @@
         </property>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <balsa.checks.skip>true</balsa.checks.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -847,22 +906,12 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
+                <compilerId>javac</compilerId>
                 <failOnWarning>false</failOnWarning>
                 <compilerArgs combine.self="override">
                   <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
               </configuration>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.self="override">
-                      <arg>-XDstringConcat=inline</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
             </plugin>
           </plugins>
         </pluginManagement>

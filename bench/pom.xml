@@ -14,9 +14,11 @@
   <name>Balsa: bench</name>
 
   <properties>
+    <balsa.annotation.processing/>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The last is for Agrona's buffers, with which Aeron works. -->
     <balsa.test.flags>${balsa.jvm.flags} --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</balsa.test.flags>
+    <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
   </properties>
 
   <dependencies>
@@ -188,13 +190,6 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- What the servers of the cluster's benchmark run, so that its jar is built before. -->
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-server</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
@@ -309,4 +304,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The slow tests start the server's jar, so it is built first. Without them, Maven builds both modules side by side. -->
+      <id>slow</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-server</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

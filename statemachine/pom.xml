@@ -14,6 +14,10 @@
   <name>Balsa: state machine and session</name>
   <description>Nodes of a Balsa cluster to embed in an application, and sessions with their locks, services, counters and key-values.</description>
 
+  <properties>
+    <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -15,6 +15,10 @@
   <name>Balsa: Spring Boot starter</name>
   <description>Locks, leadership and a node of a Balsa cluster in a Spring Boot application.</description>
 
+  <properties>
+    <balsa.annotation.processing/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

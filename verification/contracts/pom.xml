@@ -15,6 +15,10 @@
   <name>Balsa: contracts of locks and service discovery</name>
   <description>The tests that every lock service and every service registry behind Balsa's interfaces passes, for authors of another one.</description>
 
+  <properties>
+    <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -1,0 +1,96 @@
+package io.balsa.testrules;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * Limits how many test classes run at once in the whole build, so that building modules in parallel does not take CPU time from tests with
+ * timeouts. Surefire's own limit is per module.
+ *
+ * <p>Surefire runs each class as a test plan of its own. A slot is a lock on one byte of a file, so a JVM that crashes releases its slot. Plans
+ * without the configuration parameter {@value #SLOTS}, such as those of an IDE or those that a test runs itself, take none.
+ */
+public final class TestSlots implements TestExecutionListener {
+    static final String SLOTS = "balsa.test.slots";
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Path file;
+
+    /** Open while a plan runs; closing it releases the slot. */
+    private FileChannel channel;
+
+    /** For JUnit, which finds this class by its name in {@code META-INF/services}. */
+    public TestSlots() throws URISyntaxException {
+        // All modules of a build load this class from the same directory.
+        this(Path.of(TestSlots.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI())
+                .resolveSibling("test-slots.lock"));
+    }
+
+    TestSlots(Path file) {
+        this.file = file;
+    }
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan plan) {
+        plan.getConfigurationParameters().get(SLOTS, Integer::valueOf).ifPresent(slots -> {
+            while (!tryAcquire(slots)) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        });
+    }
+
+    @Override
+    public void testPlanExecutionFinished(TestPlan plan) {
+        release();
+    }
+
+    /** Takes one of so many slots, if one is free. */
+    boolean tryAcquire(int slots) {
+        try {
+            if (channel == null) {
+                channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            }
+            for (int slot = 0; slot < slots; slot++) {
+                if (tryLock(slot)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean tryLock(int slot) throws IOException {
+        try {
+            return channel.tryLock(slot, 1, false) != null;
+        } catch (OverlappingFileLockException heldInThisJvm) {
+            return false;
+        }
+    }
+
+    void release() {
+        try {
+            if (channel != null) {
+                channel.close();
+                channel = null;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -109,6 +109,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Starts the longest tests first, those of the storage, so that none runs alone at the end. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <balsa.snapshot.bytes>${balsa.snapshot.bytes}</balsa.snapshot.bytes>
           </systemPropertyVariables>

@@ -272,6 +272,8 @@
         <configuration>
           <!-- The tests' own JVM uses the classes; the jar is what they start. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <!-- Starts the longest ones first (released, operations, limits), so that none runs alone at the end. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <balsa.jar>${project.build.directory}/${project.build.finalName}.jar</balsa.jar>
             <balsa.jvm.flags>${balsa.jvm.flags}</balsa.jvm.flags>

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Reads and writes maps and services with the strategy {@code ap} at the nodes of a cluster, for example those of {@code balsa serve}. One
@@ -272,8 +273,8 @@ public final class CapClient implements AutoCloseable {
                         request.getKind() == CapRequest.Kind.RENEW,
                         roundTimeout,
                         round::interpret)
-                .handle(round::outcome)
-                .thenCompose(outcome -> outcome);
+                .handle((served, failure) -> round.outcome(failure))
+                .thenCompose(CapClient::result);
     }
 
     /** What the nodes say to one request. */
@@ -298,22 +299,19 @@ public final class CapClient implements AutoCloseable {
             return response instanceof ClientResponse.Unknown ? response : new ClientResponse.Unavailable(reason);
         }
 
-        synchronized CompletableFuture<CapAnswer> outcome(ClientResponse.Answer served, Throwable failure) {
+        synchronized CapAnswer outcome(Throwable failure) {
             if (failure == null) {
-                return result(answer);
+                return answer;
             }
             String reason = String.join("; ", failures);
             Throwable cause = Futures.unwrap(failure);
             if (failures.isEmpty() || cause instanceof AccessDeniedException) {
-                return CompletableFuture.failedFuture(cause);
+                throw new CompletionException(cause);
             } else if (cause instanceof OutcomeUnknownException) {
-                return CompletableFuture.failedFuture(new OutcomeUnknownException(
-                        "a node got the request, and may have done what it asks for: " + reason));
+                throw new OutcomeUnknownException(
+                        "a node got the request, and may have done what it asks for: " + reason);
             }
-            return CompletableFuture.failedFuture(
-                    failures.contains(WITHOUT_DATA)
-                            ? new WithoutDataException(reason)
-                            : new NotAppliedException(reason));
+            throw failures.contains(WITHOUT_DATA) ? new WithoutDataException(reason) : new NotAppliedException(reason);
         }
     }
 

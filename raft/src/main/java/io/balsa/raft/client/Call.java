@@ -3,6 +3,7 @@ package io.balsa.raft.client;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.LinkStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.RequestTrace;
 import java.util.List;
@@ -286,10 +287,10 @@ abstract class Call<T> extends TimedCall {
         }
         CompletableFuture<ClientResponse> response = context.route().submit(address, service, request(remainingNanos));
         if (!response.isDone()) {
-            long transferNanos = service.linkStatus().transferNanos();
+            LinkStatus status = service.linkStatus();
             synchronized (this) {
                 if (number == attempt) {
-                    sentOver(service, transferNanos);
+                    sentOver(service, status);
                     submitted = hasEffect() ? response : null;
                     submittedTo = service;
                 }
@@ -357,6 +358,7 @@ abstract class Call<T> extends TimedCall {
             trace.failedAt(address, FailedAttempts.describe(response));
         }
         excludeTransferTime();
+        boolean wasReplaced = wasConnectionReplaced();
         synchronized (this) {
             if (ended) {
                 return;
@@ -390,6 +392,9 @@ abstract class Call<T> extends TimedCall {
             redirect(address, notLeader.leader());
         } else if (response instanceof ClientResponse.Busy) {
             pauseThenAttempt(address);
+        } else if (wasReplaced) {
+            // The server has just responded on the new connection, while those to the others may be dead too.
+            attempt(address);
         } else {
             context.endpoints().notLeader(address);
             attemptNext();

@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.port.LinkStatus;
 import io.balsa.raft.port.RaftService;
 import java.util.concurrent.TimeUnit;
 
@@ -26,8 +27,10 @@ abstract class TimedCall {
 
     /** The service of the current attempt; null between attempts. */
     private RaftService link;
-    /** Its transfer time when this call last looked. */
+    /** Its transfer time when this call last looked, and its replacements when the attempt began. */
     private long seenTransferNanos;
+
+    private int seenReplacements;
     /** For how long the clocks have stood still. */
     private long transferNanos;
 
@@ -90,10 +93,11 @@ abstract class TimedCall {
         return startNanos + timeoutNanos - attemptNanos;
     }
 
-    /** Notes which service has the current attempt, and its transfer time so far. Called while holding the lock. */
-    final void sentOver(RaftService service, long transferNanosSoFar) {
+    /** Notes which service has the current attempt, and the status of its link. Called while holding the lock. */
+    final void sentOver(RaftService service, LinkStatus status) {
         link = service;
-        seenTransferNanos = transferNanosSoFar;
+        seenTransferNanos = status.transferNanos();
+        seenReplacements = status.replacements();
     }
 
     /** Called while holding the lock. */
@@ -125,6 +129,18 @@ abstract class TimedCall {
     final String linkProblem() {
         RaftService service = link();
         return service == null ? "" : service.linkStatus().problem();
+    }
+
+    /** Whether the connection of the current attempt was dead, and a working one has replaced it. Must not be called while holding the lock. */
+    final boolean wasConnectionReplaced() {
+        RaftService service = link();
+        if (service == null) {
+            return false;
+        }
+        int replacements = service.linkStatus().replacements();
+        synchronized (this) {
+            return replacements != seenReplacements;
+        }
     }
 
     private synchronized RaftService link() {

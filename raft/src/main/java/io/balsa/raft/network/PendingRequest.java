@@ -8,7 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A request of a client and the future of its response. */
-final class PendingRequest extends CompletableFuture<ClientResponse> {
+public final class PendingRequest extends CompletableFuture<ClientResponse> {
+    /** What became of the copy that a spare connection has carried; see {@link ServerLink}. */
+    enum Copy {
+        NONE,
+        IN_FLIGHT,
+        REJECTED,
+        /** One of the two may be applied, and no response will say so. */
+        IN_DOUBT
+    }
+
     private final long id;
     private final ClientRequest request;
     private final ClientRequest form;
@@ -22,6 +31,7 @@ final class PendingRequest extends CompletableFuture<ClientResponse> {
 
     private boolean withdrawn;
     private long endNanos;
+    private Copy copy = Copy.NONE;
 
     /**
      * @param id unique on the connection
@@ -39,8 +49,14 @@ final class PendingRequest extends CompletableFuture<ClientResponse> {
         size = isCommon ? common : frame.getSerializedSize();
     }
 
-    long id() {
+    /** The correlation id, which its responses carry. */
+    public long id() {
         return id;
+    }
+
+    /** The request as it travels. */
+    public ClientRequest form() {
+        return form;
     }
 
     long timeoutMillis() {
@@ -59,13 +75,34 @@ final class PendingRequest extends CompletableFuture<ClientResponse> {
     }
 
     /** The bytes of its frame. */
-    int size() {
+    public int size() {
         return size;
     }
 
     /** Whether it may have changed something if the server has received it. */
     boolean isChange() {
         return request.isChange();
+    }
+
+    /** Whether it keeps a session alive or releases something, and so may pass other requests and arrive twice. */
+    boolean isUpkeep() {
+        return RequestKind.of(request) == RequestKind.UPKEEP;
+    }
+
+    boolean mayBeCopied() {
+        return sent && copy == Copy.NONE && isUpkeep();
+    }
+
+    boolean isCopyInFlight() {
+        return copy == Copy.IN_FLIGHT;
+    }
+
+    boolean mayCopyBeApplied() {
+        return copy == Copy.IN_FLIGHT || copy == Copy.IN_DOUBT;
+    }
+
+    void setCopy(Copy state) {
+        copy = state;
     }
 
     /** Gets the answers before the response. */

@@ -1,7 +1,5 @@
 package io.balsa.raft.network;
 
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
- * The requests of one connection that wait for a response, and their timeouts. All share one timer, which looks at every request that
+ * The requests of one link that wait for a response, and their timeouts. All share one timer, which looks at every request that
  * is left when it fires. Nearly all requests are answered long before their timeout, so a timer for each would cost more. Used by one
  * event loop.
  */
@@ -19,22 +19,27 @@ final class PendingRequests {
     /** The timer fires at most this often, and so ends several requests at once. */
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final EventLoop loop;
+    private final LinkLoop loop;
+    private final LongSupplier clock;
     private final Consumer<PendingRequest> onTimeout;
     private final Map<Long, PendingRequest> requests = new HashMap<>();
-    /** Null while no timer runs. */
-    private ScheduledFuture<?> timer;
+    /** Cancels the timer; null while none runs. */
+    private Runnable timer;
 
     private long timerNanos;
 
-    /** @param onTimeout is called with each request that was removed since its time is over */
-    PendingRequests(EventLoop loop, Consumer<PendingRequest> onTimeout) {
+    /**
+     * @param clock the time that counts for timeouts, in nanoseconds; it may be slower than that of the loop
+     * @param onTimeout is called with each request that was removed since its time is over
+     */
+    PendingRequests(LinkLoop loop, LongSupplier clock, Consumer<PendingRequest> onTimeout) {
+        this.clock = clock;
         this.loop = loop;
         this.onTimeout = onTimeout;
     }
 
     void add(PendingRequest request) {
-        long endNanos = request.startTimeout(System.nanoTime());
+        long endNanos = request.startTimeout(clock.getAsLong());
         requests.put(request.id(), request);
         if (timer == null || endNanos - timerNanos < 0) {
             setTimer(endNanos);
@@ -55,36 +60,38 @@ final class PendingRequests {
         return requests.isEmpty();
     }
 
-    /** The requests in the order in which they were submitted. */
-    List<PendingRequest> inOrder() {
-        return requests.values().stream()
-                .sorted(Comparator.comparingLong(PendingRequest::id))
-                .toList();
+    /** Some of the requests, in the order in which they were submitted. */
+    List<PendingRequest> inOrder(Predicate<PendingRequest> isWanted) {
+        List<PendingRequest> wanted = new ArrayList<>();
+        for (PendingRequest request : requests.values()) {
+            if (isWanted.test(request)) {
+                wanted.add(request);
+            }
+        }
+        wanted.sort(Comparator.comparingLong(PendingRequest::id));
+        return wanted;
     }
 
-    /** Removes all requests, and returns them in the order in which they were submitted. */
-    List<PendingRequest> removeAll() {
-        List<PendingRequest> removed = inOrder();
-        requests.clear();
-        return removed;
+    void restartTimeout(PendingRequest request) {
+        request.startTimeout(clock.getAsLong());
     }
 
     private void setTimer(long endNanos) {
         cancelTimer();
         timerNanos = endNanos;
-        timer = loop.schedule(this::endOverdue, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        timer = loop.schedule(endNanos - clock.getAsLong(), this::endOverdue);
     }
 
     void cancelTimer() {
         if (timer != null) {
-            timer.cancel(false);
+            timer.run();
             timer = null;
         }
     }
 
     private void endOverdue() {
         timer = null;
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         List<PendingRequest> overdue = new ArrayList<>();
         long next = Long.MAX_VALUE;
         for (PendingRequest request : requests.values()) {

@@ -61,8 +61,9 @@ public final class SessionConnector {
                 .toList();
         List<String> names = servers.stream().map(HostAndPort::toString).toList();
         ClientMachine machine = machineOf.apply(names);
-        ServiceConnectionLimits limits =
-                ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(Durations.toMillis(options.requestTimeout()));
+        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
+                .withRequestTimeoutMillis(Durations.toMillis(options.requestTimeout()))
+                .forSessionTtlMillis(Durations.toMillis(options.ttl()));
         Tls tls = Tls.open(options.tls());
         NetworkThreads threads = NetworkThreads.create("session", 1);
         ClientCluster cluster = ClientCluster.of(options.clusterId(), servers, limits, tls, threads);

@@ -196,6 +196,7 @@ final class NodeSessions implements AutoCloseable {
         NetworkThreads network = threads;
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
                 .withRequestTimeoutMillis(options.requestTimeout().toMillis())
+                .forSessionTtlMillis(options.ttl().toMillis())
                 .withPurpose(ClientPurpose.MEMBER);
         RaftClient client = RaftClient.builder()
                 .name(node.id().value())

@@ -1,0 +1,100 @@
+package io.balsa.raft.network;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.port.Credentials;
+import io.balsa.raft.proto.Hello;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives a {@link ServerLink} its event loop and its TCP connections, and holds what those share. */
+final class ServerDialer implements LinkConnection.Factory, LinkLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+
+    final HostAndPort address;
+    final ClientCluster cluster;
+    final Hello hello;
+    final Optional<Credentials> credentials;
+    final ServiceConnectionLimits limits;
+    final ProtocolVersions versions;
+    final Tls tls;
+    final NetworkThreads threads;
+    final EventLoop loop;
+    final RefusalLog refusals = new RefusalLog(LOG);
+    private volatile Optional<Handshake.Welcome> server = Optional.empty();
+    private int attempts;
+
+    /**
+     * @param cluster the cluster that the server must belong to
+     * @param hello has the credentials already
+     * @param credentials for messages, and to keep them from connections in plain text
+     */
+    ServerDialer(
+            HostAndPort address,
+            ClientCluster cluster,
+            Hello hello,
+            Optional<Credentials> credentials,
+            ServiceConnectionLimits limits,
+            ProtocolVersions versions,
+            Tls tls,
+            NetworkThreads threads) {
+        this.address = address;
+        this.cluster = cluster;
+        this.hello = hello;
+        this.credentials = credentials;
+        this.limits = limits;
+        this.versions = versions;
+        this.tls = tls;
+        this.threads = threads;
+        this.loop = threads.nextLoop();
+    }
+
+    @Override
+    public LinkConnection dial(LinkConnection.Events events, boolean isSpare) {
+        ServerConnection connection = new ServerConnection(this, events, isSpare);
+        connection.connect(address);
+        return connection;
+    }
+
+    /** Each attempt uses another address of a host name, since the server may not listen on all of them. */
+    InetAddress choose(InetAddress[] ofHost) {
+        return ofHost[Math.floorMod(attempts++, ofHost.length)];
+    }
+
+    /** The response of the server to the last handshake; empty before the first. Called on any thread. */
+    Optional<Handshake.Welcome> server() {
+        return server;
+    }
+
+    void welcomed(Handshake.Welcome welcome) {
+        server = Optional.of(welcome);
+        refusals.forget(address.toString());
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public boolean execute(Runnable task) {
+        try {
+            loop.execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the network threads have ended", e);
+            return false;
+        }
+    }
+
+    @Override
+    public Runnable schedule(long delayNanos, Runnable task) {
+        ScheduledFuture<?> scheduled = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        return () -> scheduled.cancel(false);
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.server.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.server.ExitCode;
+import io.balsa.server.support.Cli;
+import io.balsa.server.support.JarCluster;
+import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.NodeView;
+import io.balsa.server.support.ReleasedServer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that know one follower of another version. {@link RollingUpgradeIT} has this client with all addresses of released servers. */
+class MixedClientsIT {
+    @TempDir
+    private Path directory;
+
+    private ReleasedServer released;
+    private JarCluster cluster;
+
+    @BeforeEach
+    void describe() {
+        released = ReleasedServer.of("8b0d93f3");
+        cluster = JarCluster.of(directory, 3);
+        // The tests depend on who follows, so a busy machine must not cost the leadership.
+        cluster.addConfiguration("network: {election_timeout: 3s}\n");
+    }
+
+    @AfterEach
+    void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private String follower() {
+        String leader = cluster.awaitLeader();
+        return cluster.ids().stream()
+                .filter(id -> !id.equals(leader))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void awaitLeaderAt(String id) {
+        try (NodeView view = cluster.view(id)) {
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() ->
+                            view.status().flatMap(status -> status.leader()).isPresent());
+        }
+    }
+
+    @Test
+    void anOldFollowerCannotForwardAndANewOneForwardsToAnOldLeader() {
+        cluster.advertise("127.0.0.2");
+        cluster.ids().forEach(id -> cluster.downgrade(id, released));
+        cluster.startAll();
+        String follower = follower();
+        String address = cluster.address(follower);
+        awaitLeaderAt(follower);
+
+        await().atMost(JarProcess.PATIENCE).untilAsserted(() -> {
+            Cli.Result rejected = Cli.runAt(address, "kv", "put", "city", "Oslo", "--timeout=1s");
+            assertThat(rejected.exitCode()).isEqualTo(ExitCode.NOT_APPLIED.code());
+            assertThat(rejected.err()).contains("its version of Balsa can't forward requests: upgrade it");
+        });
+        assertThat(Cli.runAt(address, "health", "--timeout=2m").out()).contains("can't forward requests to the leader");
+
+        cluster.stop(follower).succeeded();
+        cluster.upgrade(follower);
+        cluster.start(follower);
+        Cli.runAt(address, "lock", "run", "job", "--timeout=2m", "--", "true").succeeded();
+        Cli.runAt(address, "kv", "put", "city", "Oslo", "--timeout=2m").succeeded();
+        assertThat(Cli.runAt(address, "health", "--wait=2m").succeeded()).contains("3 of 3 voters work");
+    }
+
+    @Test
+    void anOldClientFollowsTheHintOfANewFollower() {
+        cluster.startAll();
+        String address = cluster.address(follower());
+
+        runReleased(address, "txn", "when", "key", "city", "isAbsent", "then", "put", "city", "Oslo");
+        assertThat(runReleased(address, "kv", "get", "city")).isEqualTo("Oslo\n");
+        runReleased(address, "lock", "run", "job", "--", "true");
+        assertThat(runReleased(address, "health", "--wait=2m")).contains("3 of 3 voters work");
+    }
+
+    private String runReleased(String address, String... command) {
+        List<String> arguments = new ArrayList<>(List.of(command));
+        int afterName = command[0].equals("txn") || command[0].equals("health") ? 1 : 2;
+        arguments.addAll(afterName, List.of("--cluster=" + address, "--timeout=2m"));
+        return released.run(directory, arguments).succeeded();
+    }
+}

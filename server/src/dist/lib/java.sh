@@ -3,6 +3,10 @@
 debian_jdk='Debian, Ubuntu:  sudo apt-get install openjdk-17-jdk-headless'
 macos_jdk='macOS:           brew install openjdk@17'
 
+# For client commands with an archive: map it at the address that it was made for, do not verify the jar's classes again at each start, and
+# leave code that runs only during the start to the interpreter. Together they save a fifth of the CPU time.
+quick_start='-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-BytecodeVerificationRemote -XX:CompileThresholdScaling=3'
+
 fail() {
     printf 'balsa: %s\n' "$1" >&2
     shift
@@ -55,8 +59,8 @@ run_jar() {
     use_class_archive "$jar" "${1:-}"
     case ${1:-}/${2:-} in
         kv/watch) java_options "$1" ;;
-        status/* | health/* | kv/* | counter/* | member/* | leader/*)
-            # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Locks, registrations and watches may last, and take less memory without it.
+        status/* | health/* | kv/* | txn/* | counter/* | lock/* | member/* | leader/*)
+            # Java 17 reads the objects in an archive only with G1, which saves 15 ms. Registrations and watches last, and take less memory without it.
             java_options "$1" ${archive:+G1}
             use_huge_pages
             ;;
@@ -68,8 +72,8 @@ run_jar() {
         '') exec "$java" $options ${BALSA_JAVA_OPTS:-} -jar "$jar" "$@" ;;
         # -Xlog keeps warnings about the archive out of the results.
         serve) exec "$java" $options "-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off' ${BALSA_JAVA_OPTS:-} -jar "$jar" "$@" ;;
-        # Client commands need none of the options in the manifest, which -jar would spend time on.
-        *) exec "$java" $options "-XX:SharedArchiveFile=$archive" -Xlog:disable ${BALSA_JAVA_OPTS:-} \
+        # -jar would spend time on the manifest. Of its options, client commands need only the native access, which java_options has.
+        *) exec "$java" $options $quick_start "-XX:SharedArchiveFile=$archive" -Xlog:disable ${BALSA_JAVA_OPTS:-} \
             -cp "$jar" io.balsa.server.Balsa "$@" ;;
     esac
 }
@@ -105,9 +109,13 @@ java_options() {
             use_collector "${2:-Serial}"
             ;;
     esac
+    module_options=
     case $version in
-        # A library below the log still uses sun.misc.Unsafe, of which later JDKs warn on each start.
-        2[4-9] | [3-9][0-9]) options="$options --sun-misc-unsafe-memory-access=allow" ;;
+        2[4-9] | [3-9][0-9])
+            # Later JDKs warn on each start of a library below the log that uses sun.misc.Unsafe, and of native code.
+            module_options=--enable-native-access=ALL-UNNAMED
+            options="$options --sun-misc-unsafe-memory-access=allow $module_options"
+            ;;
     esac
 }
 
@@ -124,7 +132,7 @@ use_collector() {
     esac
 }
 
-# A short command touches much new memory. Pages of 2 MB save it a tenth of its time, and cost 16 MB. Locks, registrations and watches may last, so
+# A short command touches much new memory. Pages of 2 MB save it a tenth of its time, and cost 16 MB. Registrations and watches last, so
 # they do without. Java would warn where the system has no such pages.
 use_huge_pages() {
     pages=/sys/kernel/mm/transparent_hugepage
@@ -146,7 +154,7 @@ use_class_archive() {
     node_archive=${1%.jar}-serve-${full_version:-$version}.jsa
     case $2 in
         serve) archive=$node_archive ;;
-        status | health | kv | counter | lock | service | member | leader) archive=$client_archive ;;
+        status | health | kv | txn | counter | lock | service | member | leader) archive=$client_archive ;;
         *) return 0 ;;
     esac
     if ! is_archive_of "$archive" "$1"; then
@@ -180,7 +188,7 @@ make_class_archives() (
     fi
     java_options status G1
     # shellcheck disable=SC2086
-    if nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$1" io.balsa.server.TrainingRun "$work" $options &&
+    if nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$1" io.balsa.server.TrainingRun "$work" $options $quick_start &&
         make_class_archive "$1" "$work/client" "$client_archive" &&
         make_class_archive "$1" "$work/node" "$node_archive"; then
         rm -rf "$work"
@@ -192,7 +200,8 @@ make_class_archives() (
 # Makes one archive from a list of classes.
 make_class_archive() {
     # Only G1 can put objects into an archive. Other collectors can read its classes.
-    nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC -Xshare:dump "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
+    # shellcheck disable=SC2086
+    nice "$java" -XX:TieredStopAtLevel=1 -XX:+UseG1GC $module_options -Xshare:dump "-XX:SharedClassListFile=$2" "-XX:SharedArchiveFile=$2.jsa" -cp "$1" &&
         touch -r "$1" "$2.jsa" &&
         is_archive_of "$2.jsa" "$1" &&
         mv -f "$2.jsa" "$3"

@@ -42,7 +42,7 @@ public final class Balsa {
     private static final Set<String> RUN_NODES = Set.of("serve", "simulate", "demo");
 
     /** Subcommands such as {@code kv import}. */
-    private static final Set<String> SEND_MUCH = Set.of("import", "export", "watch", "run");
+    private static final Set<String> SEND_MUCH = Set.of("import", "export", "watch");
 
     static {
         // For each command, picocli would look by reflection for converters to types of java.time and java.sql. Options
@@ -80,6 +80,7 @@ public final class Balsa {
             if (arguments.length < 2 || !SEND_MUCH.contains(arguments[1])) {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
             }
+            WarmUp.startFor(arguments);
         }
         StandardOutput out = new StandardOutput(
                 new FileOutputStream(FileDescriptor.out), () -> Terminal.isTerminal(1), PipeReader::whenGone);
@@ -171,6 +172,7 @@ public final class Balsa {
         @Override
         public int execute(ParseResult parsed) {
             AmbiguousArguments.reject(parsed);
+            WarmUp.await();
             return new CommandLine.RunLast().execute(parsed);
         }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Lists the classes that a node and client commands need, by running both, each in a JVM of its own. The launcher runs it, and Java
@@ -24,9 +25,9 @@ public final class TrainingRun {
             "kv put a b",
             "kv get a",
             "kv get a --output json",
-            "kv get a --timeout 5s",
             "kv list",
             "kv delete a",
+            "txn then put a b",
             "counter add c 1",
             "lock acquire l --ttl 10s",
             "lock run r -- true",
@@ -37,23 +38,78 @@ public final class TrainingRun {
     private TrainingRun() {}
 
     /**
-     * Starts a node and runs the commands against it. A command that fails has loaded its classes too.
+     * Starts two nodes, one of them with TLS, and runs the commands against them. A command that fails has loaded its classes too.
      *
-     * @param arguments the directory for the lists {@code node} and {@code client} and for the node's data, and the options with which the
+     * @param arguments the directory for the lists {@code node} and {@code client} and for the nodes' data, and the options with which the
      *     launcher runs client commands
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         switch (arguments[0]) {
             case NODE -> serve(arguments[1]);
-            case CLIENT -> COMMANDS.forEach(command -> Balsa.runProcess(command.split(" ")));
+            case CLIENT -> runCommands(Arrays.asList(arguments).subList(1, arguments.length));
             default -> train(Path.of(arguments[0]), Arrays.asList(arguments).subList(1, arguments.length));
         }
         System.exit(ExitCode.OK.code());
     }
 
     private static void train(Path directory, List<String> clientOptions) throws IOException, InterruptedException {
-        List<Integer> ports = LocalPorts.free(2);
-        Path configuration = directory.resolve("node.yaml");
+        List<Integer> ports = LocalPorts.free(4);
+        Path certificates = directory.resolve("certificates");
+        Balsa.runProcess("certificates", "create", "--directory=" + certificates, "n1=127.0.0.1,localhost");
+        List<Process> nodes = new ArrayList<>();
+        try {
+            // Only the node without TLS lists its classes for the archive, since each archived class takes memory of an
+            // idle node.
+            nodes.add(startNode(directory, "node", "data", ports.subList(0, 2), ""));
+            nodes.add(startNode(
+                    directory,
+                    "tls-node",
+                    "tls-data",
+                    ports.subList(2, 4),
+                    String.format(
+                            Locale.ROOT,
+                            "tls:\n  certificate: %s\n  key: %s\n  authority: %s\n",
+                            quoted(certificates.resolve("n1.pem")),
+                            quoted(certificates.resolve("n1-key.pem")),
+                            quoted(certificates.resolve("authority.pem")))));
+            for (Process node : nodes) {
+                // It prints a line when it is ready.
+                if (node.getInputStream().read() < 0) {
+                    throw new IOException("the node did not start");
+                }
+            }
+            // A cluster without users accepts any password.
+            Path password = Files.writeString(directory.resolve("password"), "training");
+            ProcessBuilder client = process(
+                    directory.resolve("client"),
+                    clientOptions,
+                    CLIENT,
+                    "--cluster=" + addresses(ports.get(2)),
+                    "--tls-ca=" + certificates.resolve("authority.pem"),
+                    "--tls-certificate=" + certificates.resolve("client.pem"),
+                    "--tls-key=" + certificates.resolve("client-key.pem"),
+                    "--user=training",
+                    "--password-file=" + password);
+            client.environment().put("BALSA_CLUSTER", addresses(ports.get(0)));
+            awaitEnd(client.start());
+        } finally {
+            for (Process node : nodes) {
+                node.getOutputStream().close();
+            }
+            for (Process node : nodes) {
+                awaitEnd(node);
+            }
+        }
+    }
+
+    /** Two addresses of one node. A client with several addresses first asks each for its cluster. */
+    private static String addresses(int port) {
+        return "127.0.0.1:" + port + ",localhost:" + port;
+    }
+
+    private static Process startNode(Path directory, String name, String data, List<Integer> ports, String tls)
+            throws IOException {
+        Path configuration = directory.resolve(name + ".yaml");
         Files.writeString(
                 configuration,
                 String.format(
@@ -63,30 +119,31 @@ public final class TrainingRun {
                   id: training
                 node:
                   id: n1
-                  data_directory: '%s'
+                  data_directory: %s
                   client_port: %d
                 nodes:
                   - id: n1
                     address: 127.0.0.1
                     port: %d
-                """,
-                        directory.resolve("data").toString().replace("'", "''"),
+                %s""",
+                        quoted(directory.resolve(data)),
                         ports.get(0),
-                        ports.get(1)));
-        Process node = process(directory.resolve("node"), List.of(), NODE, configuration.toString())
+                        ports.get(1),
+                        tls));
+        return process(directory.resolve(name), List.of("-XX:TieredStopAtLevel=1"), NODE, configuration.toString())
                 .redirectOutput(ProcessBuilder.Redirect.PIPE)
                 .start();
-        try {
-            // It prints a line when it is ready.
-            if (node.getInputStream().read() < 0) {
-                throw new IOException("the node did not start");
-            }
-            ProcessBuilder client = process(directory.resolve("client"), clientOptions, CLIENT);
-            client.environment().put("BALSA_CLUSTER", "127.0.0.1:" + ports.get(0));
-            awaitEnd(client.start());
-        } finally {
-            node.getOutputStream().close();
-            awaitEnd(node);
+    }
+
+    private static String quoted(Path path) {
+        return "'" + path.toString().replace("'", "''") + "'";
+    }
+
+    /** @param secured the options for the node with TLS */
+    private static void runCommands(List<String> secured) {
+        COMMANDS.forEach(command -> Balsa.runProcess(command.split(" ")));
+        for (List<String> command : List.of(List.of("status"), List.of("kv", "list"))) {
+            Balsa.runProcess(Stream.concat(command.stream(), secured.stream()).toArray(String[]::new));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,7 @@ class AmbiguousArgumentsTest {
     }
 
     @Test
+    @Tag("slow")
     void eachCommandGetsItsOperandsAsTypedOrRejectsTheLine() {
         Random random = new Random(SEED);
         List<CommandSpec> commands = all(Balsa.commandLine())

@@ -35,6 +35,11 @@ class InstalledLauncherIT {
             // With this option, Java ends with an error if it can't read the archive.
             assertThat(help(command, "-Xshare:on")).startsWith("Usage: balsa " + command);
         }
+        assertThat(help("kv get", "-XX:+PrintSharedArchiveAndExit")
+                        .lines()
+                        .map(line -> line.replaceFirst("^ *\\d+: (\\S+).*", "$1")))
+                .as("the archive also serves commands with TLS and several addresses")
+                .contains("sun.security.ssl.Finished$T13FinishedProducer", "io.balsa.raft.network.Greeting");
         assertThat(help("serve", SMALL_MACHINE + " -Xshare:on -Xlog:gc")).contains("Using G1");
         for (String choice : List.of("", "-XX:+UseParallelGC")) {
             Path file = Files.writeString(directory.resolve("options"), choice);

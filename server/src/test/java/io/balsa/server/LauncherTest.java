@@ -194,7 +194,7 @@ class LauncherTest {
                             .replace(tools.toString(), "PATH")
                             // Not every system has huge pages, and only short commands use them.
                             .replaceAll(
-                                    "\\|-XX:\\+UseTransparentHugePages(?=.*\\|(status|health|kv|counter|member|leader)\\|)",
+                                    "\\|-XX:\\+UseTransparentHugePages(?=.*\\|(status|health|kv|counter|lock|member|leader)\\|)",
                                     "")
                     + (process.exitValue() == 0 ? "" : "\nexit " + process.exitValue());
         } catch (IOException e) {

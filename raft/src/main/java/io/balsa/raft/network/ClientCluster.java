@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +54,7 @@ public final class ClientCluster {
     private final List<HostAndPort> addresses;
     private final ServiceConnectionLimits limits;
     private final Tls tls;
-    private final Supplier<NetworkThreads> threads;
+    private final NetworkThreads threads;
     private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
     private final AtomicBoolean isMeeting = new AtomicBoolean();
     private volatile long lastRoundNanos;
@@ -76,7 +75,7 @@ public final class ClientCluster {
             List<HostAndPort> addresses,
             ServiceConnectionLimits limits,
             Tls tls,
-            Supplier<NetworkThreads> threads) {
+            NetworkThreads threads) {
         this.wantedId = Objects.requireNonNull(wantedId, "clusterId");
         this.addresses = List.copyOf(addresses);
         this.limits = limits;
@@ -86,7 +85,7 @@ public final class ClientCluster {
 
     /** For a connection that takes exactly this cluster, or each cluster that answers if the id is empty. */
     static ClientCluster named(String clusterId) {
-        return new ClientCluster(clusterId, List.of(), ServiceConnectionLimits.DEFAULT, Tls.NONE, () -> null);
+        return new ClientCluster(clusterId, List.of(), ServiceConnectionLimits.DEFAULT, Tls.NONE, null);
     }
 
     /**
@@ -102,15 +101,7 @@ public final class ClientCluster {
             ServiceConnectionLimits limits,
             Tls tls,
             NetworkThreads threads) {
-        return clusterId.isEmpty()
-                ? chosenFrom(addresses, limits, tls, () -> threads)
-                : new ClientCluster(clusterId, List.of(), limits, tls, () -> threads);
-    }
-
-    /** For a client that names no cluster, and may need no threads. */
-    static ClientCluster chosenFrom(
-            List<HostAndPort> addresses, ServiceConnectionLimits limits, Tls tls, Supplier<NetworkThreads> threads) {
-        return new ClientCluster("", addresses, limits, tls, threads);
+        return new ClientCluster(clusterId, clusterId.isEmpty() ? addresses : List.of(), limits, tls, threads);
     }
 
     /**
@@ -167,7 +158,7 @@ public final class ClientCluster {
         }
         lastRoundNanos = System.nanoTime();
         Map<HostAndPort, CompletableFuture<Optional<Handshake.Welcome>>> answers = new LinkedHashMap<>();
-        addresses.forEach(address -> answers.put(address, Greeting.send(address, limits, tls, threads.get())));
+        addresses.forEach(address -> answers.put(address, Greeting.send(address, limits, tls, threads)));
         CompletableFuture<Void> all = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
         long delayMillis = Math.min(LONGEST_DELAY_MILLIS, Math.max(1, limits.requestTimeoutMillis() / 4));
         all.whenComplete((met, failure) -> {
@@ -184,7 +175,7 @@ public final class ClientCluster {
             firstRound.complete(null);
         });
         try {
-            threads.get().nextLoop().schedule(() -> all.complete(null), delayMillis, TimeUnit.MILLISECONDS);
+            threads.nextLoop().schedule(() -> all.complete(null), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             all.complete(null);
         }

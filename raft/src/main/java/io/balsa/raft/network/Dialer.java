@@ -16,6 +16,10 @@ final class Dialer {
     /** @param initializer adds the handlers of the connection, see {@link ConnectionPipeline} */
     static ChannelFuture connect(
             EventLoop loop, InetSocketAddress address, long timeoutMillis, Consumer<SocketChannel> initializer) {
+        return bootstrap(loop, timeoutMillis, initializer).connect(address);
+    }
+
+    static Bootstrap bootstrap(EventLoop loop, long timeoutMillis, Consumer<SocketChannel> initializer) {
         return new Bootstrap()
                 .group(loop)
                 .channel(Sockets.clientsOf(loop))
@@ -28,7 +32,6 @@ final class Dialer {
                     protected void initChannel(SocketChannel channel) {
                         initializer.accept(channel);
                     }
-                })
-                .connect(address);
+                });
     }
 }

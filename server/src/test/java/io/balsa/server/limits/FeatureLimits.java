@@ -26,10 +26,12 @@ import java.util.stream.IntStream;
 /** The rows of the Java client, of sagas and of users. The loads find out where the code has those limits that are no public constants. */
 final class FeatureLimits {
     static final List<Limit> ALL = List.of(
-            Limit.of("commands of one session in flight", budget -> 512).java((trial, limit) -> {
-                trial.acceptsAll((int) limit, (int) limit, i -> putOf(trial, trial.name(i), 1));
-                trial.flood(10_000, "there may be " + limit + ",", i -> putOf(trial, trial.name(i), 1));
-            }),
+            Limit.of("commands of one session in flight", budget -> 4_096)
+                    .java((trial, limit) -> trial.acceptsAll(
+                            3 * (int) limit, 3 * (int) limit, i -> putOf(trial, trial.name(i % 100), 1))),
+            Limit.of("commands of one session, queued or in flight", budget -> 64 << 20)
+                    .java((trial, limit) -> trial.flood(
+                            80, "may have " + limit + " bytes", i -> putOf(trial, trial.name("k"), 1 << 20))),
             Limit.of("name of a saga or step, in UTF-8", budget -> 64)
                     .java((trial, limit) -> trial.boundary(limit, "64", n -> start(trial, "n".repeat(n), "1", ""))),
             Limit.of("id of a saga, in UTF-8", budget -> 256)

@@ -101,6 +101,7 @@ final class NodeLimits {
                     }),
             Limit.of("stored results of one session", StateLimit.SESSION_RESULT_BYTES)
                     .alsoFor(StateLimit.SESSION_RESULTS)
+                    .alsoFor(StateLimit.PIPELINED_SESSION_RESULTS)
                     .java((trial, limit) -> {
                         putOf(trial, trial.name("k"), MIB).join();
                         trial.flood(40, "did not acknowledge", i -> then(trial, 1, one -> get(trial.name("k"))));

@@ -29,6 +29,7 @@ final class Machines {
         return new Machines(new CoordinationStateMachine(StateMachineLimits.DEFAULT
                 .with(StateLimit.SESSIONS, 8)
                 .with(StateLimit.SESSION_RESULTS, 8)
+                .with(StateLimit.PIPELINED_SESSION_RESULTS, 8)
                 .with(StateLimit.SESSION_RESULT_BYTES, 2000)
                 .with(StateLimit.ALL_RESULT_BYTES, 4000)
                 .with(StateLimit.LOCKS, 6)

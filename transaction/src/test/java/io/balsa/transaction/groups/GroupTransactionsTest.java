@@ -19,6 +19,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -212,6 +214,45 @@ class GroupTransactionsTest {
         });
 
         assertThat(calls).hasValue(2);
+    }
+
+    /** A session whose server does not say since when a key is absent. */
+    // The proxy returns the future to its caller.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private static Session withOlderServer(Session session) {
+        Participant participant = session.participant();
+        Participant older = replacing(Participant.class, participant, "observe", arguments -> participant
+                .observe((String) arguments[0])
+                .thenApply(read -> read.value().isPresent()
+                        ? read
+                        : new Participant.Observation(read.value(), 0, read.revision())));
+        return replacing(Session.class, session, "participant", arguments -> older);
+    }
+
+    private static <T> T replacing(Class<T> type, T target, String name, Function<Object[], Object> replacement) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> method.getName().equals(name)
+                        ? replacement.apply(arguments)
+                        : method.invoke(target, arguments)));
+    }
+
+    @Test
+    void withAnOlderServerTheReadsAreCheckedBeforeAnExceptionLeaves() {
+        try (GroupTransactions older = GroupTransactions.over(Map.of("eu", withOlderServer(eu), "us", us))) {
+            boolean areThere = older.transact(accounts -> {
+                boolean isThere = accounts.get("us", "account/8").isPresent();
+                groups.transaction()
+                        .then("eu", delete("account/7"))
+                        .then("us", delete("account/8"))
+                        .commit();
+                assertThat(accounts.get("eu", "account/7").isPresent()).isEqualTo(isThere);
+                return isThere;
+            });
+
+            assertThat(areThere).isFalse();
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
@@ -33,8 +34,7 @@ final class LeaderRoute {
     /** Commands wait this long at most for a probe, or for the forwarded commands before them. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final long MIN_PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Backoff PROBES = Backoff.ofMillis(1_000, 10_000);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Endpoints endpoints;
@@ -52,7 +52,7 @@ final class LeaderRoute {
     private boolean hasForwarded;
 
     private int forwardedInFlight;
-    private long probeIntervalNanos = MIN_PROBE_INTERVAL_NANOS;
+    private int probes;
     private long nextProbeNanos;
     /** The last hint that was probed; null before the first. */
     private LeaderHint probed;
@@ -99,8 +99,8 @@ final class LeaderRoute {
                 waiting.put(call.number(), call);
                 if (!isChanging) {
                     probed = hint;
-                    probeIntervalNanos = MIN_PROBE_INTERVAL_NANOS;
-                    nextProbeNanos = timer.nanoTime() + probeIntervalNanos;
+                    probes = 0;
+                    nextProbeNanos = timer.nanoTime() + PROBES.delayNanos(probes);
                     begun = begin(hint.clientAddress(), false);
                 }
             }
@@ -152,8 +152,7 @@ final class LeaderRoute {
             forwardedInFlight++;
             isProbeDue = timer.nanoTime() - nextProbeNanos >= 0;
             if (isProbeDue) {
-                probeIntervalNanos = Math.min(MAX_PROBE_INTERVAL_NANOS, 2 * probeIntervalNanos);
-                nextProbeNanos = timer.nanoTime() + probeIntervalNanos;
+                nextProbeNanos = timer.nanoTime() + PROBES.delayNanos(++probes);
             }
         }
         if (isProbeDue) {

@@ -120,7 +120,8 @@ public final class ServerLink implements RaftService {
         keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(limits.keepAliveMillis());
         tickNanos = Math.min(keepAliveNanos, Math.max(MIN_TICK_NANOS, shortest / TICKS));
         probeNanos = Math.min(keepAliveNanos, replaceNanos / 2);
-        silenceNanos = replaceNanos / 4;
+        // Earlier if requests would time out first, but a server may always hesitate for a moment.
+        silenceNanos = Math.min(replaceNanos, Math.max(shortest, TimeUnit.SECONDS.toNanos(1))) / 4;
         pending = new PendingRequests(loop, () -> loop.nanoTime() - status.transferNanos(), this::timeOut);
         retryNanos = loop.nanoTime();
         spareRetryNanos = retryNanos;

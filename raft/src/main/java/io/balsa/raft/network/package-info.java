@@ -10,7 +10,8 @@
  * <tr><td>where messages of other servers enter<td>{@link io.balsa.raft.network.InboundPeer}
  * <tr><td>where messages to other servers leave<td>{@link io.balsa.raft.network.PeerOutbox}
  * <tr><td>how a client sends its requests<td>{@link io.balsa.raft.network.NettyRaftService}, {@link
- *     io.balsa.raft.network.ServerConnection}
+ *     io.balsa.raft.network.ServerLink}, {@link io.balsa.raft.network.ServerConnection}
+ * <tr><td>how a client tells a slow connection from a dead one<td>{@link io.balsa.raft.network.LinkMonitor}
  * <tr><td>which servers and clients may connect<td>{@link io.balsa.raft.network.PeerGate}, {@link io.balsa.raft.network.ClientGate}
  * <tr><td>how much memory clients may use, and how many may connect<td>{@link io.balsa.raft.network.ClientCapacity}
  * <tr><td>which user a client is<td>{@link io.balsa.raft.network.ClientIdentities}

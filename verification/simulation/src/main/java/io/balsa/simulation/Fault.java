@@ -91,7 +91,11 @@ public enum Fault {
     /** In a cluster of its own, a server runs an older version: before an upgrade, or by mistake after it. */
     OLDER_VERSION,
     /** Clients reach the cluster through a load balancer, and the leader's own address only now and then. Their node forwards. */
-    ONE_REACHABLE_NODE;
+    ONE_REACHABLE_NODE,
+    /** In a cluster of its own, the connections of a session are dropped silently, as by a NAT. New connections work. */
+    BLACK_HOLE,
+    /** In a cluster of its own, a session writes and reads more than its link carries within its TTL. */
+    SLOW_LINK;
 
     /** The name on the command line, such as {@code one-way-cut}. */
     public String spelling() {

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 
 /**
  * The mix of faults of one seed: the kinds of faults, their strength and their frequency.
@@ -57,6 +58,9 @@ record FaultPlan(
     /** The faults that need clusters of their own. One seed in so many, among those with all faults, ends with each. */
     private static final Map<Fault, Integer> SEEDS_PER_SCENARIO =
             new EnumMap<>(Map.of(Fault.STRANDED_CHANGE, 8, Fault.FULL_STATE, 64, Fault.OLDER_VERSION, 32));
+    /** The same for the faults of a client's link. */
+    private static final Map<Fault, Integer> SEEDS_PER_LINK_SCENARIO =
+            new EnumMap<>(Map.of(Fault.BLACK_HOLE, 16, Fault.SLOW_LINK, 32));
     /** One seed in this number, among those with all faults, has its clients behind a load balancer. */
     private static final int SEEDS_PER_BALANCER = 6;
     /** At this rate, one message carries a whole snapshot. */
@@ -78,7 +82,8 @@ record FaultPlan(
             // These need no draw here, so that the other faults keep their course.
             boolean isDrawnLast = fault == Fault.EDITED_LIST
                     || fault == Fault.ONE_REACHABLE_NODE
-                    || SEEDS_PER_SCENARIO.containsKey(fault);
+                    || SEEDS_PER_SCENARIO.containsKey(fault)
+                    || SEEDS_PER_LINK_SCENARIO.containsKey(fault);
             if (fault == Fault.RESTORED_CLUSTER || (!isDrawnLast && random.nextInt(100) < percent)) {
                 kinds.add(fault);
             }
@@ -114,15 +119,17 @@ record FaultPlan(
         if (options.faults().contains(Fault.EDITED_LIST) && random.nextInt(100) < percent) {
             kinds.add(Fault.EDITED_LIST);
         }
-        SEEDS_PER_SCENARIO.forEach((fault, seeds) -> {
+        BiConsumer<Fault, Integer> drawScenario = (fault, seeds) -> {
             if (options.faults().contains(fault) && (areChosen || random.nextInt(seeds) == 0)) {
                 kinds.add(fault);
             }
-        });
+        };
+        SEEDS_PER_SCENARIO.forEach(drawScenario);
         if (options.faults().contains(Fault.ONE_REACHABLE_NODE)
                 && (areChosen ? random.nextInt(100) < percent : random.nextInt(SEEDS_PER_BALANCER) == 0)) {
             kinds.add(Fault.ONE_REACHABLE_NODE);
         }
+        SEEDS_PER_LINK_SCENARIO.forEach(drawScenario);
         return plan;
     }
 

@@ -53,6 +53,8 @@ final class Nemesis {
                         RESTORED_CLUSTER,
                         STRANDED_CHANGE,
                         FULL_STATE,
+                        BLACK_HOLE,
+                        SLOW_LINK,
                         OLDER_VERSION -> injected.put(kind, 0L);
                 default -> kinds.add(kind);
             }
@@ -175,6 +177,8 @@ final class Nemesis {
                             STRANDED_CHANGE,
                             FULL_STATE,
                             ONE_REACHABLE_NODE,
+                            BLACK_HOLE,
+                            SLOW_LINK,
                             OLDER_VERSION -> false;
                 };
         if (struck) {

@@ -41,7 +41,8 @@ final class PlantedBugs {
             "locks",
             "transactions",
             "sessions",
-            "admission");
+            "admission",
+            "links");
     private static final Pattern BUG = Pattern.compile("(.*) \\((.*)\\)(?: under (.*))?\n(.*)\n((?:.|\n)*)");
     private static final Pattern EDIT = Pattern.compile("(\\w+)(/.*)\n((?:-.*\n)+)((?:\\+.*\n)*)");
 

@@ -30,6 +30,7 @@ final class EventHistory {
     private final Deque<List<StoredEvent>> dropped = new ArrayDeque<>();
 
     private long droppedHeapBytes;
+    private long maxDroppedHeapBytes;
     private final ForgottenChanges forgotten = new ForgottenChanges();
     private final long restoredAt;
     private long forgottenThrough;
@@ -65,6 +66,7 @@ final class EventHistory {
         count(stored, 1);
         while (count > limits.of(StateLimit.EVENTS) || bytes > limits.of(StateLimit.EVENT_BYTES)) {
             dropOldest();
+            forgetBefore(event.getIndex());
         }
     }
 
@@ -85,14 +87,20 @@ final class EventHistory {
      * @return what they take
      */
     long forgetDropped(long maxHeapBytes) {
-        while (droppedHeapBytes > maxHeapBytes) {
+        maxDroppedHeapBytes = maxHeapBytes;
+        forgetBefore(Long.MAX_VALUE);
+        return droppedHeapBytes;
+    }
+
+    private void forgetBefore(long index) {
+        while (droppedHeapBytes > maxDroppedHeapBytes
+                && dropped.getFirst().get(0).index() < index) {
             for (StoredEvent event : dropped.remove()) {
                 droppedHeapBytes -= event.heapBytes();
                 forgotten.add(terminated(event.name()), event.index());
                 forgottenThrough = event.index();
             }
         }
-        return droppedHeapBytes;
     }
 
     /** So that the name of a service is not taken for a prefix of another. */

@@ -45,7 +45,7 @@ final class Pool {
     private static final int MIN_AMENDED_MEMBERS = 256;
 
     /** A large pool waits this long per member for a routine rebuild, so these take the same CPU time per second at any size. */
-    private static final long REBUILD_NANOS_PER_MEMBER = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long REBUILD_NANOS_PER_MEMBER = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final String service;
     private final LoadBalancerConfig config;

@@ -39,6 +39,9 @@ public interface EventStream {
      */
     void send(String id, String kind, Map<String, ?> data);
 
+    /** Moves the client's last event id with a later heartbeat, unless an event comes first. */
+    default void advance(String id) {}
+
     /**
      * Prepares an event whose last field is an array that is sent in pages. Nothing is sent before the first page.
      *

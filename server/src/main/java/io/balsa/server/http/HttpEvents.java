@@ -72,6 +72,9 @@ final class HttpEvents implements EventStream {
     private boolean isWithinEvent;
     private ScheduledFuture<?> heartbeat;
 
+    /** The line of an id that is newer than the last event, or empty. */
+    private String advancedId = "";
+
     /** @param notBegun answers the request with a page instead of a stream, on the network thread */
     HttpEvents(ChannelHandlerContext context, Outbox outbox, Call call, Consumer<Page> notBegun) {
         this.context = context;
@@ -117,9 +120,17 @@ final class HttpEvents implements EventStream {
     private void beat() {
         check.run();
         // What waits to be written shows a proxy that the connection is in use.
-        if (outbox.isEmpty() && !isWithinEvent) {
-            queue(Content.of(resumedId() + ":\n\n"), false);
+        if (outbox.isEmpty() && !isWithinEvent && !isOver) {
+            // Not queued, since an event with a newer id could come between.
+            Content content = Content.of((isBegun ? advancedId : resumedId()) + ":\n\n");
+            advancedId = isBegun ? "" : advancedId;
+            write(content, memory.charge(content.heapBytes()), this::notifyIfCaughtUp);
         }
+    }
+
+    @Override
+    public void advance(String id) {
+        onNetwork(() -> advancedId = "id: " + id + "\n");
     }
 
     /** By the standard, the first blank line of a stream resets the client's last event id, unless an id comes before it. */
@@ -255,6 +266,7 @@ final class HttpEvents implements EventStream {
                 return;
             }
             isWithinEvent = leavesEventOpen;
+            advancedId = "";
             write(content, hold, () -> {
                 queuedBytes.addAndGet(-hold.bytes());
                 notifyIfCaughtUp();

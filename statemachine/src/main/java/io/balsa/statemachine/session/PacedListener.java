@@ -19,6 +19,9 @@ public interface PacedListener extends WatchListener {
     /** Completes when the listener would admit the response that it has just rejected. The watch may cancel the future. */
     CompletableFuture<Void> whenReady(int bytes);
 
+    /** Called when the watch has no other change up to a log index, so that a later watch can continue from there. */
+    default void onProgress(long index) {}
+
     /** Reads all keys itself, page by page, so that the watch never holds them. {@link #onChanges} gets only changes. */
     interface OfKeys extends PacedListener, KeyChangeListener {
         /**
@@ -29,6 +32,17 @@ public interface PacedListener extends WatchListener {
          * @throws RuntimeException handled like the failure of a query: the watch retries, unless the failure is permanent
          */
         long list(KeyChanges.Kind reason);
+
+        /**
+         * Gets the changes of an entry that do not fit into one response, chunk by chunk. If the cluster drops the entry before its last chunk,
+         * {@link #list} follows instead.
+         *
+         * @param chunk has the revision of the entry, which is complete only with the last chunk
+         */
+        default void onChunk(KeyChanges chunk, boolean isLast) {
+            long complete = chunk.revision() - (isLast ? 0 : 1);
+            onChanges(new KeyChanges(chunk.kind(), chunk.changes(), complete));
+        }
     }
 
     /** Reads all instances itself, page by page. {@link #onList} is not called. */

@@ -13,11 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -73,6 +76,57 @@ class KeyRangeWatchTest {
                     .extracting(KeyChange::key)
                     .containsExactly("told/a", "told/b");
             Awaitility.await().atMost(LONG).until(() -> watch.revision() >= deleted.revision());
+        }
+    }
+
+    @Test
+    void reportsAnEntryThatDoesNotFitIntoOneResponseInOneCall() throws InterruptedException {
+        KeyValues values = client.keyValues();
+        List<String> keys = IntStream.range(10, 30).mapToObj(i -> "large/" + i).toList();
+        keys.forEach(key -> values.put(key, "x".repeat(250_000)));
+        BlockingQueue<KeyChanges> told = new LinkedBlockingQueue<>();
+        try (KeyWatch watch = values.watch(KeyRange.of("large/").withPrevious(), told::add)) {
+            assertThat(next(told).changes()).hasSize(20);
+
+            values.deletePrefix("large/");
+            long later = values.put("large/later", "1");
+
+            KeyChanges deleted = next(told);
+            assertThat(deleted.kind()).isEqualTo(KeyChanges.Kind.CHANGES);
+            assertThat(deleted.changes()).extracting(KeyChange::key).isEqualTo(keys);
+            assertThat(deleted.changes())
+                    .allMatch(change -> text(change.previous()).length() == 250_000);
+            assertThat(next(told).changes()).extracting(KeyChange::revision).containsExactly(later);
+            assertThat(watch.revision()).isGreaterThanOrEqualTo(deleted.revision());
+        }
+    }
+
+    @Test
+    void watchesShareThreadsAndABlockedListenerDelaysNoOther() throws InterruptedException {
+        int count = 500;
+        Semaphore unblock = new Semaphore(0);
+        CountDownLatch blocked = new CountDownLatch(10);
+        CountDownLatch listed = new CountDownLatch(count);
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        try {
+            for (int i = 0; i < 10; i++) {
+                client.watchKey("blocked", value -> {
+                    blocked.countDown();
+                    unblock.acquireUninterruptibly();
+                });
+            }
+            assertThat(blocked.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            for (int i = 0; i < count; i++) {
+                client.watchKey("shared/" + i, value -> {
+                    threads.add(Thread.currentThread());
+                    listed.countDown();
+                });
+            }
+
+            assertThat(listed.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(threads).hasSizeLessThan(count / 2);
+        } finally {
+            unblock.release(10);
         }
     }
 

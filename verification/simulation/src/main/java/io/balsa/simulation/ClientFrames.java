@@ -7,6 +7,7 @@ import io.balsa.raft.port.ClientResponse;
 
 /** Converts requests and responses to the bytes that a connection carries, and back. */
 final class ClientFrames {
+    private static final long MAX_SILENT_WATCH_MILLIS = 15_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private ClientFrames() {}
@@ -37,6 +38,11 @@ final class ClientFrames {
 
     /** How long the server may keep a request. */
     static long patienceNanos(ClientRequest request) {
-        return request instanceof ClientRequest.Read read ? read.timeoutMillis() * NANOS_PER_MILLI : 0;
+        if (!(request instanceof ClientRequest.Read read)) {
+            return 0;
+        }
+        // TCP loses no message of a watch without a failure of its connection, for which this timeout stands.
+        return Math.min(read.timeoutMillis(), read.isWatched() ? MAX_SILENT_WATCH_MILLIS : Long.MAX_VALUE)
+                * NANOS_PER_MILLI;
     }
 }

@@ -108,13 +108,42 @@ final class HttpWatches {
         class Changes extends Sender implements PacedListener.OfKeys {
             private final KeyListing listing = new KeyListing(values, prefix, events);
 
+            /** The event of an entry that comes in chunks; null between two entries. */
+            private EventStream.PagedEvent chunked;
+
             Changes() {
                 super(events);
             }
 
             @Override
             public long list(KeyChanges.Kind reason) {
+                if (chunked != null && chunked.isBegun()) {
+                    ApiException dropped = new ApiException(
+                            503, "unavailable", "the history dropped a change while it was sent; a retry can succeed");
+                    events.fail(dropped);
+                    throw dropped;
+                }
+                chunked = null;
                 return listing.send(reason);
+            }
+
+            @Override
+            public void onProgress(long revision) {
+                events.advance(Long.toString(revision));
+            }
+
+            @Override
+            public void onChunk(KeyChanges chunk, boolean isLast) {
+                listing.changed();
+                if (chunked == null) {
+                    chunked = events.sendInPages(
+                            Long.toString(chunk.revision()),
+                            "changes",
+                            KeyJson.eventStart(chunk.kind(), chunk.revision()),
+                            "keys");
+                }
+                chunked.add((List<?>) KeyJson.of(chunk).get("keys"), isLast);
+                chunked = isLast ? null : chunked;
             }
 
             @Override
@@ -225,6 +254,13 @@ final class HttpWatches {
                     .send();
             place = Place.afterList(index);
             return index;
+        }
+
+        @Override
+        public void onProgress(long index) {
+            if (index >= seen.index()) {
+                stream.advance(Place.afterList(index).toString());
+            }
         }
 
         @Override

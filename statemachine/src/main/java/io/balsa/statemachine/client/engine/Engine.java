@@ -4,7 +4,6 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.proto.Answer;
@@ -22,7 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -39,6 +37,7 @@ public final class Engine {
     private final Loop loop;
     private final Proposer proposer;
     private final SessionReads reads;
+    private final ParkedQueries parked;
     private final SessionSuccession sessions;
     private final Sender commands;
     private final StateListeners listeners;
@@ -70,6 +69,7 @@ public final class Engine {
         this.proposer = new Proposer(client, runtime);
         this.dependents = new Dependents(loop, this::hasEnded);
         this.reads = new SessionReads(this, client, !opensOnDemand);
+        this.parked = new ParkedQueries(this, client);
         this.listeners = new StateListeners(loop, runtime.events());
         this.commands = new Sender(this);
         this.sessions = new SessionSuccession(this, opened, explanation);
@@ -275,21 +275,9 @@ public final class Engine {
                         this, query, what, timeout, rest -> reads.await(consistency, minIndex, query, rest, what));
     }
 
-    /** Waits for many answers; see {@link SessionReads#watch}. Before the session is open, there is only one. */
-    public CompletableFuture<Optional<Answer>> watch(
-            long minIndex,
-            Consumer<Query.Builder> query,
-            Duration timeout,
-            String what,
-            Predicate<ClientResponse.Answer> answers) {
-        return !ended.get() && (opensOnDemand || sessions.wasOpen())
-                ? reads.watch(minIndex, query, timeout, what, answers)
-                : await(ReadConsistency.SESSION, minIndex, query, timeout, what);
-    }
-
-    /** Reads an answer that {@link #watch} has passed on. */
-    public Answer read(ClientResponse.Answer answer, String what) {
-        return reads.read(answer, what);
+    /** The watches and waits of this client. */
+    public ParkedQueries parked() {
+        return parked;
     }
 
     /** The failure of a request after the application has closed the session. */

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Reads the state of the cluster, and stores the highest log index that the application has seen. Reads need no session at
@@ -91,7 +90,7 @@ final class SessionReads {
         if (index < lowest && history == before.history()) {
             readIndex = 0;
             seenIndex = 0;
-            history++;
+            history = before.history() + 1;
         }
         seen(index);
     }
@@ -277,45 +276,10 @@ final class SessionReads {
         });
     }
 
-    /**
-     * Waits for the answers to a query that the server keeps; see {@link RaftClient#watch}. To end it early, cancel or complete the future.
-     *
-     * @param minIndex the lowest log index of the answers
-     * @param answers takes the answers before the last one, for {@link #read(ClientResponse.Answer, String)}
-     * @return the last answer; empty if there was none for a time
-     */
-    // The future that is returned ends with the call.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    CompletableFuture<Optional<Answer>> watch(
-            long minIndex,
-            Consumer<Query.Builder> query,
-            Duration timeout,
-            String what,
-            Predicate<ClientResponse.Answer> answers) {
-        Optional<InvalidRequestException> refusal = RequestChecks.query(what, query);
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
-        }
-        CompletableFuture<Optional<ClientResponse.Answer>> call =
-                client.watch(ReadConsistency.SESSION, minIndex, Wire.query(query), timeout, answers);
-        CompletableFuture<Optional<Answer>> last = loop.adopt(call).handle((answer, failure) -> {
-            if (failure != null) {
-                throw Failures.ofRead(what, failure);
-            }
-            return answer.map(there -> read(there, what));
-        });
-        last.whenComplete((answer, failure) -> {
-            if (!call.isDone()) {
-                client.giveUp(call, "the watch has ended");
-            }
-        });
-        return last;
-    }
-
-    /** Reads an answer to a watch, and notes its log index. */
-    Answer read(ClientResponse.Answer answer, String what) {
-        loop.run(() -> note(answer, ReadConsistency.SESSION, before()));
-        return parsed(answer, what);
+    /** Reports the log index of a response to a {@link ParkedQuery}. */
+    void sawParked(long index) {
+        seen(index);
+        readIndex = Math.max(readIndex, index);
     }
 
     private void note(ClientResponse.Answer answer, ReadConsistency consistency, Before before) {

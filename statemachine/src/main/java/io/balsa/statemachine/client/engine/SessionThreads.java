@@ -4,27 +4,28 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.statemachine.session.SessionRuntime;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The threads of one session: a timer, a thread that completes the futures of callers, a thread that calls the listeners,
- * and one for each watch. The timer runs no code of the application, so slow listeners and continuations do not delay the
+ * The threads of one session: a timer, a thread that completes the futures of callers, and a thread that calls the listeners.
+ * Watches have {@link Lane}s. The timer runs no code of the application, so slow listeners and continuations do not delay the
  * end of the session. If a listener or continuation blocks, another thread goes on with the others. All but the timer exist only while they have
  * tasks.
  */
 public final class SessionThreads implements SessionRuntime {
-    private static final long IDLE_SECONDS = 5;
     private static final long END_SECONDS = 2;
-    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** Created on first use, since that takes 15 ms, and a client without a session may need none. */
+    private static final class Nonces {
+        static final SecureRandom RANDOM = new SecureRandom();
+    }
+
     /** For the thread names of sessions that have no id yet. */
     private static final AtomicLong UNNUMBERED = new AtomicLong();
 
@@ -78,7 +79,7 @@ public final class SessionThreads implements SessionRuntime {
     @Override
     public byte[] nonce(int bytes) {
         byte[] nonce = new byte[bytes];
-        RANDOM.nextBytes(nonce);
+        Nonces.RANDOM.nextBytes(nonce);
         return nonce;
     }
 
@@ -120,8 +121,7 @@ public final class SessionThreads implements SessionRuntime {
 
     @Override
     public WatchExecutor watchExecutor(String name) {
-        // Tasks after the end of the watch are not needed.
-        return new WatchThread(single(prefix + "watch-" + name));
+        return new Lane();
     }
 
     @Override
@@ -142,31 +142,6 @@ public final class SessionThreads implements SessionRuntime {
             if (callbackThread.awaitEnd(deadline - System.nanoTime())) {
                 events.awaitEnd(deadline - System.nanoTime());
             }
-        }
-    }
-
-    private static ThreadPoolExecutor single(String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.named(name),
-                new ThreadPoolExecutor.DiscardPolicy());
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
-    }
-
-    private record WatchThread(ThreadPoolExecutor executor) implements WatchExecutor {
-        @Override
-        public void execute(Runnable task) {
-            executor.execute(task);
-        }
-
-        @Override
-        public void close() {
-            executor.shutdown();
         }
     }
 }

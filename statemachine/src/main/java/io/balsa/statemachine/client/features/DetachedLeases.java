@@ -12,6 +12,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
+import io.balsa.statemachine.client.engine.ParkedQuery;
 import io.balsa.statemachine.client.engine.SessionOpener;
 import io.balsa.statemachine.client.parked.DetachedAcquisition;
 import io.balsa.statemachine.client.wire.Failures;
@@ -394,25 +395,17 @@ public final class DetachedLeases {
         return Failures.unwrap(failure) instanceof InvalidRequestException;
     }
 
-    /** Waits until a session no longer waits for a lock; empty if that takes longer than the timeout. */
-    public CompletableFuture<Optional<Answer>> await(String name, long session, long index, Duration timeout) {
-        String what = "acquire lock '" + name + "'";
+    /** Waits until a session no longer waits for a lock; see {@link ParkedQuery#await}. */
+    public CompletableFuture<Optional<Answer>> await(
+            String name, long session, long index, Duration poll, Duration total) {
         AwaitLock query = AwaitLock.newBuilder()
                 .setName(name)
                 .setSession(session)
                 .setHolder(HOLDER)
                 .build();
-        return client.await(
-                        ReadConsistency.LINEARIZABLE,
-                        index,
-                        Wire.query(builder -> builder.setAwaitLock(query)),
-                        timeout)
-                .handle((answer, failure) -> {
-                    if (failure != null) {
-                        throw Failures.ofRead(what, failure);
-                    }
-                    return answer.map(there -> checked(what, Wire.answer(there.answer(), what)));
-                });
+        return engine.parked()
+                .query("acquire lock '" + name + "'", index)
+                .await(builder -> builder.setAwaitLock(query), poll, total);
     }
 
     /** Ends a session, and does not wait for that. If the request is lost, the session ends by its TTL. */

@@ -99,9 +99,6 @@ public final class BarrierArrival extends EnteredWait<OptionalLong> {
     }
 
     private void await(Place asked) {
-        if (isOver()) {
-            return;
-        }
         AwaitBarrier query = AwaitBarrier.newBuilder()
                 .setName(name)
                 .setSession(asked.open.id())
@@ -111,7 +108,6 @@ public final class BarrierArrival extends EnteredWait<OptionalLong> {
                 asked.index,
                 builder -> builder.setAwaitBarrier(query),
                 engine.options().requestTimeout(),
-                () -> await(asked),
                 answer -> awaited(asked, answer));
     }
 

@@ -3,14 +3,16 @@ package io.balsa.statemachine.client.parked;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.engine.ParkedQuery;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Query;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -22,7 +24,8 @@ import java.util.function.Supplier;
  * One caller that waits for something at the cluster, up to a deadline.
  *
  * <p>The wait ends once: with an answer or a failure, when the caller cancels its future, or when the application closes the
- * session. Subclasses say what is asked, and what is given back in the end.
+ * session. Subclasses say what is asked, and what is given back in the end. Its state belongs to the loop, in which all methods
+ * of the subclasses run.
  *
  * @param <T> the answer
  */
@@ -34,20 +37,25 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
 
     final Engine engine;
     public final String what;
+
+    /** Runs requests in the trace of the caller. */
+    final Executor caller;
+
     private final Executor callbacks;
     private final long deadlineNanos;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     private volatile boolean isOver;
-    // Guarded by this.
     private Runnable cancelTimeout = () -> {};
     private Runnable cancelDeadline = () -> {};
     private Runnable cancelRetry = () -> {};
+    private Runnable cancelQuery = () -> {};
 
     /** @param callbacks completes the future of the caller */
     ClusterWait(Engine engine, String what, Duration wait, Executor callbacks) {
         this.engine = engine;
         this.what = what;
+        this.caller = engine.options().tracing().here();
         this.callbacks = callbacks;
         this.deadlineNanos = engine.runtime().nanoTime() + Durations.toNanos(wait);
     }
@@ -63,9 +71,17 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
 
     private CompletableFuture<T> start() {
         engine.waits().enter(what, result);
-        result.whenComplete((answer, failure) -> end());
-        engine.dependents().add(this);
-        begin();
+        result.whenComplete((answer, failure) -> {
+            if (!isOver) {
+                engine.loop().run(this::end);
+            }
+        });
+        engine.loop().run(() -> {
+            engine.dependents().add(this);
+            if (!isOver) {
+                caller.execute(this::begin);
+            }
+        });
         return result;
     }
 
@@ -98,7 +114,7 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
     void ended() {}
 
     final boolean isOver() {
-        return isOver;
+        return isOver || result.isDone();
     }
 
     final void answer(T answer) {
@@ -113,7 +129,7 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
         }
         callbacks.execute(() -> {
             if (!result.complete(answer)) {
-                rejected.run();
+                engine.loop().run(rejected);
             }
         });
     }
@@ -134,60 +150,61 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
 
     /** @return false if the wait was over before */
     private boolean end() {
-        boolean isFirst;
-        synchronized (this) {
-            isFirst = !isOver;
-            isOver = true;
-            cancelTimeout.run();
-            stopAsking();
-        }
+        boolean isFirst = !isOver;
+        isOver = true;
+        cancelTimeout.run();
+        stopAsking();
         engine.dependents().remove(this);
         ended();
         return isFirst;
     }
 
-    /**
-     * Sends a query that a server answers when there is news. The question can be repeated, since the cluster keeps what it
-     * stores for this wait.
-     *
-     * @param again called if there is no news after the longest time, or if no server answers
-     */
-    final void await(
-            long minIndex, Consumer<Query.Builder> query, Duration longest, Runnable again, Consumer<Answer> answered) {
-        long sentNanos = engine.runtime().nanoTime();
-        // The leader knows the change first.
-        engine.await(ReadConsistency.LINEARIZABLE, minIndex, query, longest, what)
-                .whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        answer.ifPresentOrElse(answered, again);
-                        return;
-                    }
-                    long spentNanos = engine.runtime().nanoTime() - sentNanos;
-                    retryAfter(RETRY_PAUSE_MILLIS - TimeUnit.NANOSECONDS.toMillis(spentNanos), again);
-                });
+    /** Parks a query until it is answered, the wait ends or {@link #stopAsking} is called; see {@link ParkedQuery#await}. */
+    final void await(long minIndex, Consumer<Query.Builder> query, Duration poll, Consumer<Answer> answered) {
+        if (isOver()) {
+            return;
+        }
+        caller.execute(() -> {
+            CompletableFuture<Optional<Answer>> parked =
+                    engine.parked().query(what, minIndex).await(query, poll, ChronoUnit.FOREVER.getDuration());
+            cancelQuery = () -> {
+                if (!parked.isDone()) {
+                    parked.cancel(false);
+                }
+            };
+            parked.whenComplete((answer, failure) -> {
+                if (failure == null) {
+                    answer.ifPresent(answered);
+                } else if (!parked.isCancelled()) {
+                    // A permission may come back before the deadline.
+                    retryAfter(RETRY_PAUSE_MILLIS, () -> await(minIndex, query, poll, answered));
+                }
+            });
+        });
     }
 
-    final synchronized void timeoutAfter(long delayNanos, Runnable action) {
+    final void timeoutAfter(long delayNanos, Runnable action) {
         cancelTimeout = schedule(delayNanos, action);
     }
 
-    final synchronized void atDeadline(Runnable action) {
+    final void atDeadline(Runnable action) {
         cancelDeadline.run();
         cancelDeadline = schedule(remainingNanos(), action);
     }
 
-    final synchronized void retryAfter(long delayMillis, Runnable action) {
+    final void retryAfter(long delayMillis, Runnable action) {
         cancelRetry = schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), action);
     }
 
-    /** Cancels what was to happen at the deadline, and the next retry. */
-    final synchronized void stopAsking() {
+    /** Cancels what was to happen at the deadline, the next retry and the parked query. */
+    final void stopAsking() {
         cancelDeadline.run();
         cancelRetry.run();
+        cancelQuery.run();
     }
 
     private Runnable schedule(long delayNanos, Runnable action) {
-        return isOver ? () -> {} : engine.runtime().schedule(Math.max(0, delayNanos), action);
+        return isOver ? () -> {} : engine.loop().schedule(delayNanos, action);
     }
 
     final long remainingNanos() {

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.client.parked;
 
-import io.balsa.raft.client.Durations;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.features.LockableReads;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
@@ -47,7 +47,7 @@ public final class CounterWait extends ClusterWait<Boolean> {
 
     /** Reads the counter, with the request timeout, also if the wait is shorter. */
     private void look(Runnable whenNotReached) {
-        engine.read(ReadConsistency.LINEARIZABLE, builder -> builder.setGetCounter(get), what)
+        LockableReads.read(engine, ReadConsistency.LINEARIZABLE, builder -> builder.setGetCounter(get), what)
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         check(answer, whenNotReached);
@@ -68,16 +68,10 @@ public final class CounterWait extends ClusterWait<Boolean> {
     }
 
     private void await() {
-        if (isOver() || remainingNanos() == 0) {
-            return;
-        }
-        long pollNanos =
-                Math.min(remainingNanos(), Durations.toNanos(engine.options().requestTimeout()));
         await(
                 0,
                 builder -> builder.setAwaitCounter(await),
-                Duration.ofNanos(pollNanos),
-                this::await,
+                engine.options().requestTimeout(),
                 answer -> check(answer, this::await));
     }
 }

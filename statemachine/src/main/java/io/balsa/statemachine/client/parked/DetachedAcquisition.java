@@ -39,8 +39,6 @@ public final class DetachedAcquisition {
     /** A server that loses its connection to the others does not hear of the grant. So the question is asked again after this time. */
     private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
 
-    private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
     private final DetachedLeases leases;
     private final SessionRuntime runtime;
     private final LockRequest request;
@@ -51,6 +49,7 @@ public final class DetachedAcquisition {
     private final CompletableFuture<Optional<LockGrant>> result = new CompletableFuture<>();
     private volatile Optional<SessionOpener.Opened> present = Optional.empty();
     private volatile long renewedNanos;
+    private volatile CompletableFuture<?> parked = CompletableFuture.completedFuture(null);
     /** Whether the cluster may have granted the lock, or may grant it yet. */
     private volatile boolean mayHaveLock;
 
@@ -81,6 +80,7 @@ public final class DetachedAcquisition {
     /** Ends the request for a client that no longer waits. */
     public void cancel() {
         if (result.cancel(false)) {
+            parked.cancel(false);
             giveBack();
         }
     }
@@ -195,19 +195,14 @@ public final class DetachedAcquisition {
         if (result.isDone() || hasGivenUp()) {
             return;
         }
-        Duration poll = untilRenewal().compareTo(LONGEST_POLL) < 0 ? untilRenewal() : LONGEST_POLL;
-        leases.await(request.name(), opened.id(), index, Durations.atLeastOneMilli(poll))
-                .whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        then(CompletableFuture.completedFuture(answer), known -> awaited(opened, index, known));
-                    } else if (isFinal(Failures.unwrap(failure))) {
-                        fail(Failures.unwrap(failure));
-                    } else {
-                        // Perhaps there is no leader. If this lasts, the session can't be renewed, and that ends the
-                        // request.
-                        runtime.schedule(RETRY_PAUSE_NANOS, () -> stay(opened, index));
-                    }
-                });
+        long totalNanos = Math.min(Durations.toNanos(untilRenewal()), giveUpNanos - runtime.nanoTime() + 1);
+        CompletableFuture<Optional<Answer>> query =
+                leases.await(request.name(), opened.id(), index, LONGEST_POLL, Duration.ofNanos(totalNanos));
+        parked = query;
+        if (result.isDone()) {
+            query.cancel(false);
+        }
+        then(query, answer -> awaited(opened, index, answer));
     }
 
     private static boolean isFinal(Throwable failure) {
@@ -215,10 +210,9 @@ public final class DetachedAcquisition {
     }
 
     private void awaited(SessionOpener.Opened opened, long index, Optional<Answer> answer) {
-        if (answer.isEmpty() && untilRenewal().isZero()) {
+        if (answer.isEmpty()) {
+            // Without a leader the session can't be renewed, and that ends the request.
             stay(opened, index);
-        } else if (answer.isEmpty()) {
-            await(opened, index);
         } else if (answer.get().getAwaitedLock().getGranted()) {
             confirm(opened, id(opened, answer.get().getAwaitedLock().getToken()));
         } else {

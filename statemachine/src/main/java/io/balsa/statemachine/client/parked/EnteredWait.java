@@ -27,13 +27,10 @@ import java.util.function.LongSupplier;
 abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccession.Waiter {
     private final LongSupplier holders;
 
-    /** Runs requests in the trace of the caller. */
-    final Executor caller;
-
-    /** The present request; null before the first one and between two requests. Guarded by this. */
+    /** The present request; null before the first one and between two requests. */
     private Place place;
 
-    /** One request with its own holder number, in one session at the cluster. Its fields are guarded by the wait. */
+    /** One request with its own holder number, in one session at the cluster. */
     final class Place implements Dependents.Dependent {
         final ClusterSession open;
         final long holder = holders.getAsLong();
@@ -74,7 +71,6 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
     EnteredWait(Engine engine, String what, Duration wait, LongSupplier holders, Executor callbacks) {
         super(engine, what, wait, callbacks);
         this.holders = holders;
-        this.caller = engine.options().tracing().here();
     }
 
     /** The command that enters. */
@@ -130,15 +126,12 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
                 asked.sessionEnded();
                 return;
             }
-            synchronized (this) {
-                if (place != asked) {
-                    return;
-                }
-                // A known failure means that it was refused. After any other failure it leaves to be sure.
-                asked.phase =
-                        failure == null || failure instanceof OutcomeUnknownException ? Phase.ENTERED : Phase.NOTHING;
-                asked.index = failure == null ? outcome.index() : 0;
+            if (place != asked) {
+                return;
             }
+            // A known failure means that it was refused. After any other failure it leaves to be sure.
+            asked.phase = failure == null || failure instanceof OutcomeUnknownException ? Phase.ENTERED : Phase.NOTHING;
+            asked.index = failure == null ? outcome.index() : 0;
             if (failure != null) {
                 refused(asked, failure);
             } else if (isOver()) {
@@ -150,12 +143,11 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
     }
 
     /** The next request; empty if the session has ended or the caller no longer waits. */
-    private synchronized Optional<Place> nextPlace(ClusterSession open) {
+    private Optional<Place> nextPlace(ClusterSession open) {
         if (isOver()) {
             return Optional.empty();
         }
         Place next = new Place(open);
-        // Under the lock, so that a loss of the session at this moment finds the new request.
         if (!open.dependents().tryAdd(next)) {
             return Optional.empty();
         }
@@ -163,16 +155,16 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
         return Optional.of(next);
     }
 
-    final synchronized boolean isPresent(Place asked) {
+    final boolean isPresent(Place asked) {
         return place == asked;
     }
 
-    final synchronized boolean isPresent(Place asked, Phase phase) {
+    final boolean isPresent(Place asked, Phase phase) {
         return place == asked && asked.phase == phase;
     }
 
     /** Notes the next phase of the present request. Returns false if it is not in the expected phase. */
-    final synchronized boolean change(Place asked, Phase expected, Phase next) {
+    final boolean change(Place asked, Phase expected, Phase next) {
         if (!isPresent(asked, expected)) {
             return false;
         }
@@ -181,7 +173,7 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
     }
 
     /** Ends a request without an answer. Returns true only once; then the caller may ask again. */
-    final synchronized boolean drop(Place asked) {
+    final boolean drop(Place asked) {
         if (place != asked) {
             return false;
         }
@@ -204,30 +196,23 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
 
     /** Whether the request may have an effect that its caller does not learn. */
     boolean isInDoubt() {
-        synchronized (this) {
-            return place != null && place.phase != Phase.QUEUED;
-        }
+        return place != null && place.phase != Phase.QUEUED;
     }
 
     @Override
     final void ended() {
         engine.sessions().forget(this);
-        synchronized (this) {
-            if (place != null) {
-                place.open.dependents().remove(place);
-            }
+        if (place != null) {
+            place.open.dependents().remove(place);
         }
         takeBack();
     }
 
     /** Leaves, if the cluster stores this wait. */
     final void takeBack() {
-        Place left;
-        synchronized (this) {
-            left = place;
-            if (left == null || !change(left, Phase.ENTERED, Phase.NOTHING)) {
-                return;
-            }
+        Place left = place;
+        if (left == null || !change(left, Phase.ENTERED, Phase.NOTHING)) {
+            return;
         }
         left.open.insist(leaving(left));
     }

@@ -18,6 +18,7 @@ import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyWatch;
 import io.balsa.statemachine.session.PacedListener;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,12 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
 
     /** Whether a listener that reads its own lists polls a server of an older version. */
     private boolean isPauseDue;
+
+    /** The number of events in the chunks so far of the entry after {@link #revision}. */
+    private int chunkedEvents;
+
+    /** Their changes, since a listener gets those of one entry together. */
+    private List<KeyChange> chunkedChanges = List.of();
 
     /**
      * Each write has a higher revision than all before, and each deletion leaves fewer keys. So two lists with the same summary are equal.
@@ -91,7 +98,7 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         this.room = room;
     }
 
-    /** @param afterRevision 0 to begin with a list */
+    /** Starts a watch after a revision, or with a list if that is 0. */
     public static KeyWatch start(Engine engine, KeyRange range, long afterRevision, KeyChangeListener listener) {
         KeyChangesLoop watch = new KeyChangesLoop(engine, range, afterRevision, listener, () -> HAS_ROOM);
         watch.begin();
@@ -142,6 +149,22 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
     void unknownQuery() {
         isPauseDue = true;
         revision = 0;
+        dropChunks();
+    }
+
+    private void dropChunks() {
+        chunkedEvents = 0;
+        chunkedChanges = List.of();
+    }
+
+    @Override
+    void advance(long index) {
+        if (index > revision) {
+            revision = index;
+            if (listener instanceof PacedListener paced) {
+                paced.onProgress(index);
+            }
+        }
     }
 
     private CompletableFuture<Void> afterPause() {
@@ -168,6 +191,7 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         revision = 0;
         told = Optional.empty();
         reason = why;
+        dropChunks();
     }
 
     private void tellList(Optional<Listed> answer) {
@@ -200,8 +224,10 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
                 .setAfterRevision(revision)
                 .setMaxEvents(MAX_EVENTS)
                 .setWithPrevious(range.hasPrevious())
+                .setInChunks(true)
+                .setSkipEvents(chunkedEvents)
                 .build();
-        follow(revision, builder -> builder.setWatchKeys(query), this::tell);
+        follow(chunkedEvents > 0 ? revision + 1 : revision, builder -> builder.setWatchKeys(query), this::tell);
     }
 
     private void tell(Answer answer) {
@@ -213,17 +239,47 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
             return;
         }
         KeyEvents events = answer.getKeyEvents();
+        if (events.getChunk().getOffset() != chunkedEvents) {
+            // The chunks began on another server than this older one.
+            listAgain(KeyChanges.Kind.SERVER_TOO_OLD);
+            askAnew();
+            return;
+        }
         List<KeyChange> changes = events.getEventsList().stream()
                 .filter(event -> range.contains(event.getKey()))
                 .map(Wire::keyChange)
                 .toList();
-        if (!changes.isEmpty()) {
+        if (events.hasChunk()) {
+            told = Optional.empty();
+            takeChunk(changes, events);
+        } else if (!changes.isEmpty()) {
             told = Optional.empty();
             listener.onChanges(new KeyChanges(KeyChanges.Kind.CHANGES, changes, events.getThroughRevision()));
         }
         revision = Math.max(revision, events.getThroughRevision());
         if (room.get() != HAS_ROOM) {
             askAnew();
+        }
+    }
+
+    private void takeChunk(List<KeyChange> changes, KeyEvents events) {
+        boolean isLast = events.getChunk().getIsLast();
+        long entry = events.getThroughRevision() + (isLast ? 0 : 1);
+        if (chunkedEvents == 0) {
+            chunkedChanges = new ArrayList<>();
+        }
+        chunkedEvents += events.getEventsCount();
+        if (listener instanceof PacedListener.OfKeys paced) {
+            paced.onChunk(new KeyChanges(KeyChanges.Kind.CHANGES, changes, entry), isLast);
+        } else {
+            chunkedChanges.addAll(changes);
+        }
+        if (isLast) {
+            List<KeyChange> all = List.copyOf(chunkedChanges);
+            dropChunks();
+            if (!all.isEmpty()) {
+                listener.onChanges(new KeyChanges(KeyChanges.Kind.CHANGES, all, entry));
+            }
         }
     }
 }

@@ -9,6 +9,8 @@ import io.balsa.statemachine.session.KeyRange;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Passes what a watch tells to a subscriber, as far as it has asked for it. Without demand the watch asks the cluster for nothing, so no
@@ -18,12 +20,11 @@ public final class KeySubscription implements Flow.Subscription, KeyChangeListen
     private final Flow.Subscriber<? super KeyChanges> subscriber;
     private final KeyChangesLoop watch;
     private volatile boolean isCancelled;
-    // Guarded by this.
-    private long demand;
+    private final AtomicLong demand = new AtomicLong();
     /** Completed by the next request. */
-    private CompletableFuture<Void> request = new CompletableFuture<>();
+    private final AtomicReference<CompletableFuture<Void>> request = new AtomicReference<>(new CompletableFuture<>());
 
-    private IllegalArgumentException misuse;
+    private volatile IllegalArgumentException misuse;
 
     private KeySubscription(Engine engine, KeyRange range, Flow.Subscriber<? super KeyChanges> subscriber) {
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
@@ -40,26 +41,23 @@ public final class KeySubscription implements Flow.Subscription, KeyChangeListen
         }
     }
 
-    private synchronized CompletableFuture<Void> room() {
+    private CompletableFuture<Void> room() {
+        // First, so that a request from now on completes it.
+        CompletableFuture<Void> next = request.get();
         if (misuse != null) {
             return CompletableFuture.failedFuture(new InvalidRequestException(misuse.getMessage()));
         }
-        return demand > 0 ? KeyChangesLoop.HAS_ROOM : request;
+        return demand.get() > 0 ? KeyChangesLoop.HAS_ROOM : next;
     }
 
     @Override
     public void request(long count) {
-        CompletableFuture<Void> waiting;
-        synchronized (this) {
-            if (count > 0) {
-                demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
-            } else {
-                misuse = new IllegalArgumentException("a subscriber must request at least 1 element, not " + count);
-            }
-            waiting = request;
-            request = new CompletableFuture<>();
+        if (count > 0) {
+            demand.updateAndGet(before -> before + count < 0 ? Long.MAX_VALUE : before + count);
+        } else {
+            misuse = new IllegalArgumentException("a subscriber must request at least 1 element, not " + count);
         }
-        waiting.complete(null);
+        request.getAndSet(new CompletableFuture<>()).complete(null);
         if (count <= 0) {
             watch.askAnew();
         }
@@ -73,9 +71,7 @@ public final class KeySubscription implements Flow.Subscription, KeyChangeListen
 
     @Override
     public void onChanges(KeyChanges changes) {
-        synchronized (this) {
-            demand--;
-        }
+        demand.decrementAndGet();
         try {
             subscriber.onNext(changes);
         } catch (RuntimeException | Error e) {
@@ -92,7 +88,7 @@ public final class KeySubscription implements Flow.Subscription, KeyChangeListen
         }
     }
 
-    private synchronized Throwable failure(RequestException cause) {
+    private Throwable failure(RequestException cause) {
         return misuse == null ? cause : misuse;
     }
 }

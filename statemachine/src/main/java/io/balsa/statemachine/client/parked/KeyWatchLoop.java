@@ -2,6 +2,7 @@ package io.balsa.statemachine.client.parked;
 
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.features.LockableReads;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.GetKey;
@@ -42,7 +43,10 @@ public final class KeyWatchLoop extends WatchLoop implements KeyWatch {
         } else {
             // A watch that begins after an acknowledged write must show that value or a later one.
             GetKey query = GetKey.newBuilder().setKey(key).build();
-            ask(engine().read(ReadConsistency.LINEARIZABLE, builder -> builder.setGetKey(query), what()), this::tell);
+            ask(
+                    LockableReads.read(
+                            engine(), ReadConsistency.LINEARIZABLE, builder -> builder.setGetKey(query), what()),
+                    this::tell);
         }
     }
 

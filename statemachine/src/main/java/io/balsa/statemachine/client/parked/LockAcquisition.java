@@ -53,7 +53,7 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
     private final LockRequest request;
     private final String name;
     private final Duration ttl;
-    private volatile boolean wasQueued;
+    private boolean wasQueued;
 
     /** @param holders gives the next unused holder number of the session */
     public LockAcquisition(Engine engine, LongSupplier holders, LockRequest request, Executor callbacks) {
@@ -105,7 +105,7 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
         } else if (answer.hasLockQueued()) {
             wasQueued = true;
             atDeadline(() -> answer(Optional.empty()));
-            caller.execute(() -> await(asked));
+            await(asked);
         } else {
             change(asked, Phase.ENTERED, Phase.NOTHING);
             if (answer.hasLockHeld()) {
@@ -131,7 +131,7 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
     }
 
     private void await(Place asked) {
-        if (isOver() || !isPresent(asked)) {
+        if (!isPresent(asked)) {
             return;
         }
         AwaitLock query = AwaitLock.newBuilder()
@@ -142,12 +142,7 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
         long pollMillis = Math.max(MIN_POLL_MILLIS, Durations.toMillis(ttl) / POLL_DIVISOR);
         Duration poll = Duration.ofMillis(
                 Math.min(pollMillis, Durations.toMillis(engine.options().requestTimeout())));
-        await(
-                asked.index,
-                builder -> builder.setAwaitLock(query),
-                poll,
-                () -> caller.execute(() -> await(asked)),
-                answer -> awaited(asked, answer));
+        await(asked.index, builder -> builder.setAwaitLock(query), poll, answer -> awaited(asked, answer));
     }
 
     private void awaited(Place asked, Answer answer) {

@@ -6,6 +6,7 @@ import io.balsa.statemachine.client.features.ServiceParts;
 import io.balsa.statemachine.client.features.SessionServices;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.ServiceEvents;
 import io.balsa.statemachine.proto.WatchServices;
 import io.balsa.statemachine.session.PacedListener;
 import io.balsa.statemachine.session.ServiceListener;
@@ -27,6 +28,9 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
     private final String name;
     private final ServiceListener listener;
     private volatile long index;
+
+    /** The number of events in the chunks so far of the entry after {@link #index}. */
+    private int chunkedEvents;
 
     private ServiceWatchLoop(Engine engine, String name, long index, ServiceListener listener) {
         super(engine, name, name.isEmpty() ? "watch all services" : "watch service '" + name + "'", listener);
@@ -55,8 +59,10 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
                     .setName(name)
                     .setAfterIndex(index)
                     .setMaxEvents(MAX_EVENTS)
+                    .setInChunks(true)
+                    .setSkipEvents(chunkedEvents)
                     .build();
-            follow(index, builder -> builder.setWatchServices(query), this::tell);
+            follow(chunkedEvents > 0 ? index + 1 : index, builder -> builder.setWatchServices(query), this::tell);
         }
     }
 
@@ -66,8 +72,19 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
     }
 
     @Override
+    void advance(long throughIndex) {
+        if (throughIndex > index) {
+            index = throughIndex;
+            if (listener instanceof PacedListener paced) {
+                paced.onProgress(throughIndex);
+            }
+        }
+    }
+
+    @Override
     void beginAnew() {
         index = FROM_A_LIST;
+        chunkedEvents = 0;
     }
 
     private void list() {
@@ -90,12 +107,16 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
     }
 
     private void tell(Answer answer) {
-        if (answer.hasCompacted()) {
-            index = FROM_A_LIST;
+        ServiceEvents events = answer.getServiceEvents();
+        // An older server can't continue the chunks of another.
+        if (answer.hasCompacted() || events.getChunk().getOffset() != chunkedEvents) {
+            beginAnew();
+            askAnew();
             return;
         }
-        for (io.balsa.statemachine.proto.ServiceEvent event :
-                answer.getServiceEvents().getEventsList()) {
+        chunkedEvents =
+                events.hasChunk() && !events.getChunk().getIsLast() ? chunkedEvents + events.getEventsCount() : 0;
+        for (io.balsa.statemachine.proto.ServiceEvent event : events.getEventsList()) {
             if (!goesOn()) {
                 return;
             }
@@ -103,6 +124,6 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
             index = Math.max(index, event.getIndex() - 1);
             listener.onEvent(Wire.serviceEvent(event));
         }
-        index = Math.max(index, answer.getServiceEvents().getThroughIndex());
+        index = Math.max(index, events.getThroughIndex());
     }
 }

@@ -4,9 +4,9 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.engine.ParkedQuery;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.OlderServerException;
 import io.balsa.statemachine.client.wire.Wire;
@@ -19,27 +19,27 @@ import io.balsa.statemachine.session.WatchListener;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Sends queries and passes the answers to a listener, until the watch or the session is closed or the listener fails. It continues after a
- * lost session. It has its own executor, on which all methods of the subclass run.
+ * lost session. It has its own lane, on which its state changes and all methods of the subclass run. So the cursor moves only as far as the
+ * listener has come.
  *
  * <p>A subclass says in {@link #askNext} what to ask next, by one call of {@link #ask} or {@link #follow}:
  *
  * <ul>
  *   <li>{@link #ask} reads the state with which the watch begins.
  *   <li>{@link #follow} sends a query that begins with {@code Watch}, and passes on all its answers. The query names what the subclass has
- *       seen, its cursor, which each answer moves. The server keeps the query and its cursor, and pushes the next answers.
+ *       seen, its cursor, which each answer moves. The server keeps the {@link ParkedQuery} and its cursor, and pushes the next answers.
  * </ul>
  *
  * <p>When the server has forgotten the query, {@code askNext} is called again, and asks from the present cursor. That happens after a broken
- * connection, a time without answers, or a change of rights, and when the listener is too slow. So nothing is lost and nothing comes twice,
+ * connection or a change of rights, and when the listener is too slow. So nothing is lost and nothing comes twice,
  * and few answers wait behind a slow listener. An older server forgets the query after each answer.
  */
 // After a failed continuation the query is sent again.
@@ -47,17 +47,11 @@ import org.slf4j.LoggerFactory;
 abstract class WatchLoop implements Dependents.Dependent {
     private static final Logger LOG = LoggerFactory.getLogger(WatchLoop.class);
 
-    /** How long a server keeps a query that has no answer yet. */
-    static final Duration POLL = Duration.ofSeconds(10);
-
     /** Answers that may wait for the listener. The server keeps the others. */
     private static final int MOST_WAITING = 64;
 
     /** The same in bytes. */
     private static final int MOST_WAITING_BYTES = 1 << 20;
-
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     private static final Optional<Runnable> ADMITTED = Optional.of(() -> {});
 
@@ -74,13 +68,15 @@ abstract class WatchLoop implements Dependents.Dependent {
     /** The size of a response that a {@link PacedListener} has rejected; otherwise 0. */
     private volatile int rejectedBytes;
 
-    private CompletableFuture<?> asking;
+    private volatile CompletableFuture<?> asking;
     /** Whether the next query is outdated before it is sent. */
-    private boolean isGivenUp;
+    private volatile boolean isGivenUp;
 
-    private Duration pause = FIRST_PAUSE;
     private boolean isDenied;
+
+    /** Whether the next query goes to the leader, since a follower lacked the history for the last one. */
     private boolean askLeader;
+
     private int history;
     private boolean over;
 
@@ -108,6 +104,9 @@ abstract class WatchLoop implements Dependents.Dependent {
 
     /** Called when the leader has confirmed that nothing has changed, with the age of this news. */
     void unchanged(Duration ago) {}
+
+    /** Called when there was no other change up to a log index. */
+    void advance(long index) {}
 
     final Engine engine() {
         return engine;
@@ -142,18 +141,13 @@ abstract class WatchLoop implements Dependents.Dependent {
 
     /** Ends the present query, so that the next one is sent at once. Answers that wait for the listener are dropped, and asked for again. */
     final void askAnew() {
-        synchronized (this) {
-            isGivenUp = true;
-        }
+        isGivenUp = true;
         endQuery(query -> query.cancel(false));
     }
 
     private void endQuery(Consumer<CompletableFuture<?>> end) {
-        CompletableFuture<?> present;
-        synchronized (this) {
-            following = null;
-            present = asking;
-        }
+        following = null;
+        CompletableFuture<?> present = asking;
         if (present != null) {
             end.accept(present);
         }
@@ -164,104 +158,97 @@ abstract class WatchLoop implements Dependents.Dependent {
     }
 
     /**
-     * Waits for changes. Usually any server tells them. But a server that has lost its connection to the others sees no change. So after a
-     * time without an answer the leader is asked.
+     * Waits for changes. Any server can report them.
      *
      * @param minIndex the log index of the last answer, so that no older state follows
      * @param query has the cursor of the subclass
      * @param taker gets each answer, moves the cursor, and calls the listener
      */
     final void follow(long minIndex, Consumer<Query.Builder> query, Consumer<Answer> taker) {
-        if (askLeader) {
-            askLeader(minIndex, query, taker);
-            return;
-        }
-        Pushed pushed = new Pushed(taker);
+        boolean atLeader = askLeader;
+        askLeader = false;
+        Pushed pushed = new Pushed(engine.parked().query(what, minIndex), taker);
         following = pushed;
-        ask(engine.watch(minIndex, query, POLL, what, pushed), last -> {
-            askLeader = last.isEmpty() && rejectedBytes == 0;
-            last.ifPresent(taker);
-        });
-    }
-
-    /**
-     * Waits for one change at the leader. If there is none, it also finds out whether the log of the cluster began anew. A change after an
-     * index of the old log would come late or never.
-     */
-    private void askLeader(long minIndex, Consumer<Query.Builder> query, Consumer<Answer> taker) {
-        AtomicBoolean isBeyondTheLog = new AtomicBoolean();
-        long askedNanos = engine.runtime().nanoTime();
-        CompletableFuture<Optional<Answer>> polled = engine.await(ReadConsistency.LINEARIZABLE, 0, query, POLL, what)
-                .thenCompose(change -> change.isPresent()
-                        ? CompletableFuture.completedFuture(change)
-                        : engine.checkHistory(what).thenApply(index -> {
-                            isBeyondTheLog.set(index < minIndex);
-                            return change;
-                        }));
-        ask(polled, change -> {
-            askLeader = false;
-            change.ifPresent(taker);
-            if (isBeyondTheLog.get()) {
-                // The caller knows the index from a former log, which this client has never seen.
-                beginAnew();
-            } else if (change.isEmpty() && !beginsAnew()) {
-                unchanged(Duration.ofNanos(engine.runtime().nanosSince(askedNanos)));
+        ask(pushed.parked.watch(query, atLeader, pushed), last -> {
+            // A follower that has restarted, or has installed a snapshot, has a shorter history than the leader.
+            askLeader = !atLeader && last.filter(Answer::hasCompacted).isPresent();
+            if (!askLeader) {
+                last.ifPresent(taker);
             }
         });
     }
 
     /** The answers to one query that wait for the listener. */
-    private final class Pushed implements Predicate<ClientResponse.Answer> {
+    private final class Pushed implements ParkedQuery.Follower {
+        private final ParkedQuery parked;
         private final Consumer<Answer> taker;
-        private int count;
-        private long bytes;
+        private final AtomicInteger count = new AtomicInteger();
+        private final AtomicInteger bytes = new AtomicInteger();
 
-        Pushed(Consumer<Answer> taker) {
+        Pushed(ParkedQuery parked, Consumer<Answer> taker) {
+            this.parked = parked;
             this.taker = taker;
         }
 
-        /** Called on a thread of the network or the node. */
         @Override
-        public boolean test(ClientResponse.Answer answer) {
-            synchronized (this) {
-                if (following != this || rejectedBytes > 0 || count >= MOST_WAITING || bytes >= MOST_WAITING_BYTES) {
-                    return false;
-                }
-                count++;
-                bytes += answer.answer().length;
+        public Optional<Runnable> offer(ClientResponse.Answer answer) {
+            if (following != this || count.get() >= MOST_WAITING || bytes.get() >= MOST_WAITING_BYTES) {
+                return Optional.empty();
             }
-            Optional<Runnable> admitted = admit(answer.answer().length);
-            admitted.ifPresent(release -> executor.execute(() -> {
-                take(answer);
-                release.run();
-            }));
-            return admitted.isPresent();
+            count.incrementAndGet();
+            bytes.addAndGet(answer.answer().length);
+            return admit(answer.answer().length)
+                    .map(release -> () -> executor.execute(() -> {
+                        count.decrementAndGet();
+                        bytes.addAndGet(-answer.answer().length);
+                        ifCurrent(() -> deliver(answer));
+                        release.run();
+                    }));
         }
 
-        private void take(ClientResponse.Answer answer) {
-            synchronized (this) {
-                count--;
-                bytes -= answer.answer().length;
-            }
+        @Override
+        public void unchangedAt(long nanos) {
+            executor.execute(() ->
+                    ifCurrent(() -> unchanged(Duration.ofNanos(engine.runtime().nanosSince(nanos)))));
+        }
+
+        @Override
+        public void logReplaced() {
+            executor.execute(() -> ifCurrent(() -> {
+                beginAnew();
+                askAnew();
+            }));
+        }
+
+        private void ifCurrent(Runnable action) {
             if (following != this || !goesOn()) {
                 return;
             }
-            if (beginsAnew()) {
-                askAnew();
-                return;
-            }
-            Answer read;
             try {
-                read = engine.read(answer, what);
+                if (beginsAnew()) {
+                    askAnew();
+                } else {
+                    action.run();
+                }
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            }
+        }
+
+        private void deliver(ClientResponse.Answer response) {
+            Answer answer;
+            try {
+                answer = parked.parse(response);
             } catch (RequestException unreadable) {
                 endQuery(query -> query.completeExceptionally(unreadable));
                 return;
             }
-            served();
-            try {
-                taker.accept(read);
-            } catch (RuntimeException | Error e) {
-                fail(e);
+            isDenied = false;
+            if (answer.hasProgress()) {
+                parked.acknowledge();
+                advance(answer.getProgress().getThroughIndex());
+            } else {
+                taker.accept(answer);
             }
         }
     }
@@ -307,7 +294,7 @@ abstract class WatchLoop implements Dependents.Dependent {
                     history = engine.history();
                     beginAnew();
                 }
-                prepare();
+                isGivenUp = false;
                 int rejected = rejectedBytes;
                 if (rejected > 0 && listener instanceof PacedListener paced) {
                     rejectedBytes = 0;
@@ -321,11 +308,6 @@ abstract class WatchLoop implements Dependents.Dependent {
         } catch (RuntimeException | Error e) {
             fail(e);
         }
-    }
-
-    /** From here on, {@link #askAnew} cancels the next query. */
-    private synchronized void prepare() {
-        isGivenUp = false;
     }
 
     private void end(RequestException cause) {
@@ -350,40 +332,32 @@ abstract class WatchLoop implements Dependents.Dependent {
 
     /** Passes the answer to the taker and continues. After a failure the query is sent again. */
     final <T> void ask(CompletableFuture<T> answer, Consumer<T> taker) {
-        long startNanos = engine.runtime().nanoTime();
-        boolean isStale;
-        synchronized (this) {
-            asking = answer;
-            isStale = isGivenUp;
-        }
-        if (isStale || !goesOn()) {
+        // In the opposite order of askAnew, so that one of the two cancels the query.
+        asking = answer;
+        if (isGivenUp || !goesOn()) {
             answer.cancel(false);
         }
         answer.whenComplete((value, failure) -> admit(listener instanceof PacedListener ? sizeOf(value) : 0)
                 .ifPresentOrElse(
                         release -> executor.execute(() -> {
-                            answered(value, failure, startNanos, taker);
+                            answered(value, failure, taker);
                             release.run();
                         }),
-                        () -> executor.execute(() -> answered(null, null, startNanos, dropped -> {}))));
+                        () -> executor.execute(() -> answered(null, null, dropped -> {}))));
     }
 
-    private <T> void answered(T value, Throwable failure, long startNanos, Consumer<T> taker) {
-        boolean wasGivenUp;
-        synchronized (this) {
-            wasGivenUp = isGivenUp;
-            asking = null;
-            following = null;
-        }
+    private <T> void answered(T value, Throwable failure, Consumer<T> taker) {
+        asking = null;
+        following = null;
         if (over) {
             return;
         }
         if (failure == null) {
-            served();
+            isDenied = false;
             take(value, taker);
             return;
         }
-        if (wasGivenUp) {
+        if (isGivenUp) {
             step();
             return;
         }
@@ -408,12 +382,7 @@ abstract class WatchLoop implements Dependents.Dependent {
         if (cause instanceof OlderServerException) {
             unknownQuery();
         }
-        stepAfterPause(engine.runtime().nanoTime() - startNanos);
-    }
-
-    private void served() {
-        pause = FIRST_PAUSE;
-        isDenied = false;
+        engine.parked().backOff().thenRun(() -> executor.execute(this::step));
     }
 
     private <T> void take(T value, Consumer<T> taker) {
@@ -430,20 +399,6 @@ abstract class WatchLoop implements Dependents.Dependent {
             executor.execute(this::step);
         } else {
             step();
-        }
-    }
-
-    /** Sends the query again. If it failed at once, a pause comes first. */
-    private void stepAfterPause(long spentNanos) {
-        long rest = pause.toNanos() - spentNanos;
-        pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : LONGEST_PAUSE;
-        if (rest <= 0) {
-            pause = FIRST_PAUSE;
-        }
-        if (rest <= 0 || !goesOn()) {
-            step();
-        } else {
-            engine.runtime().schedule(rest, () -> executor.execute(this::step));
         }
     }
 }

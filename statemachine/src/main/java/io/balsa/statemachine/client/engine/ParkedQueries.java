@@ -1,0 +1,164 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.port.Backoff;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Does once per client what each watch would otherwise do for itself, so that traffic does not grow with the number of idle watches.
+ *
+ * <ul>
+ *   <li>A probe asks the leader for its log index, and each server with watches whether it has come as far. A server that is cut off from the
+ *       others looks just like one without changes, so its watches move to the leader.
+ *   <li>Failed watches queue for their retry. A few go after each backoff, and each success releases more.
+ * </ul>
+ *
+ * <p>Its state belongs to the {@link Loop}. The public methods may be called from any thread.
+ */
+public final class ParkedQueries {
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long AVOID_FOLLOWERS_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Backoff BACKOFF = Backoff.ofMillis(50, 1_000);
+    private static final int RETRIES_PER_BACKOFF = 32;
+    private static final int RETRIES_PER_SUCCESS = 2;
+    private static final String WHAT = "check the watches";
+
+    private final Engine engine;
+    private final RaftClient client;
+    private final Set<ParkedQuery> watches = new LinkedHashSet<>();
+    private final Queue<CompletableFuture<Void>> retries = new ArrayDeque<>();
+    private boolean isProbing;
+    private boolean isBackingOff;
+    private int backoffs;
+    private long avoidFollowersUntilNanos;
+    private volatile boolean areServersCurrent;
+
+    /** The leader's index at the previous probe. Each healthy server has applied it by now. */
+    private long dueIndex;
+
+    private long dueIndexNanos;
+
+    ParkedQueries(Engine engine, RaftClient client) {
+        this.engine = engine;
+        this.client = client;
+        this.avoidFollowersUntilNanos = engine.runtime().nanoTime();
+        this.dueIndexNanos = avoidFollowersUntilNanos;
+    }
+
+    /**
+     * Creates a query that has not been sent.
+     *
+     * @param what its name in messages
+     * @param minIndex the lowest log index of a response
+     */
+    public ParkedQuery query(String what, long minIndex) {
+        return new ParkedQuery(engine, client, what, minIndex);
+    }
+
+    /** Completes in the loop when a watch may retry a request that has failed. The watch may cancel the future. */
+    public CompletableFuture<Void> backOff() {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        engine.loop().run(() -> {
+            retries.add(turn);
+            scheduleRetries();
+        });
+        return turn;
+    }
+
+    private void scheduleRetries() {
+        if (!isBackingOff && !retries.isEmpty()) {
+            isBackingOff = true;
+            engine.loop().schedule(BACKOFF.delayNanos(backoffs++), () -> {
+                isBackingOff = false;
+                release(RETRIES_PER_BACKOFF);
+                scheduleRetries();
+            });
+        }
+    }
+
+    /** A server has responded to a watch. */
+    void served() {
+        release(RETRIES_PER_SUCCESS);
+        if (retries.isEmpty()) {
+            backoffs = 0;
+        }
+    }
+
+    private void release(int count) {
+        for (int released = 0; released < count && !retries.isEmpty(); ) {
+            released += retries.remove().complete(null) ? 1 : 0;
+        }
+    }
+
+    /** Whether the last server that had a watch acknowledged it. */
+    boolean areServersCurrent() {
+        return areServersCurrent;
+    }
+
+    void serversAreCurrent(boolean value) {
+        areServersCurrent = value;
+    }
+
+    boolean avoidsFollowers() {
+        return avoidFollowersUntilNanos - engine.runtime().nanoTime() > 0;
+    }
+
+    void add(ParkedQuery watch) {
+        watches.add(watch);
+        if (!isProbing) {
+            isProbing = true;
+            engine.loop().schedule(PROBE_NANOS, this::probe);
+        }
+    }
+
+    void remove(ParkedQuery watch) {
+        watches.remove(watch);
+    }
+
+    private void probe() {
+        isProbing = !watches.isEmpty();
+        if (!isProbing) {
+            return;
+        }
+        long askedNanos = engine.runtime().nanoTime();
+        // A later watch may have a cursor beyond the leader's response.
+        List<ParkedQuery> earlier = List.copyOf(watches);
+        engine.loop().when(engine.checkHistory(WHAT), (leaderIndex, failure) -> {
+            if (failure == null) {
+                earlier.forEach(watch -> watch.check(leaderIndex, askedNanos));
+                checkServers(earlier, leaderIndex, askedNanos);
+            }
+            engine.loop().schedule(PROBE_NANOS, this::probe);
+        });
+    }
+
+    private void checkServers(List<ParkedQuery> checked, long leaderIndex, long askedNanos) {
+        Map<String, List<ParkedQuery>> byServer = new LinkedHashMap<>();
+        for (ParkedQuery watch : checked) {
+            watch.server().ifPresent(server -> byServer.computeIfAbsent(server, key -> new ArrayList<>())
+                    .add(watch));
+        }
+        long minApplied = Math.min(dueIndex, leaderIndex);
+        long minAppliedNanos = dueIndexNanos;
+        dueIndex = leaderIndex;
+        dueIndexNanos = askedNanos;
+        byServer.forEach((server, parked) -> engine.loop().when(engine.status(server), (status, failure) -> {
+            if (failure == null && status.lastApplied() >= minApplied) {
+                parked.forEach(
+                        watch -> watch.confirm(status.lastApplied() >= leaderIndex ? askedNanos : minAppliedNanos));
+            } else {
+                avoidFollowersUntilNanos = engine.runtime().nanoTime() + AVOID_FOLLOWERS_NANOS;
+                parked.forEach(ParkedQuery::move);
+            }
+        }));
+    }
+}

@@ -1,0 +1,317 @@
+package io.balsa.statemachine.client.engine;
+
+import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.wire.Failures;
+import io.balsa.statemachine.client.wire.OlderServerException;
+import io.balsa.statemachine.client.wire.RequestChecks;
+import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.session.InvalidRequestException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A query that a server keeps until there is news. A watch gets any number of responses; a wait is a watch that ends at its first.
+ *
+ * <p>Until its first response, the query is sent again after each timeout and transient failure. After that its cursor is outdated. So it ends
+ * instead, and its owner parks the next one. Its state belongs to the {@link Loop}, except for the volatile fields.
+ */
+// The continuations only enqueue tasks.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ParkedQuery {
+    private static final Logger LOG = LoggerFactory.getLogger(ParkedQuery.class);
+
+    /** How long an older server keeps a watch. It may never notice that the client has left. */
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** How long a current server does, which is the most that it allows. {@link ParkedQueries} checks on it meanwhile. */
+    private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private static final long UNCHANGED_NANOS = TimeUnit.SECONDS.toNanos(18);
+
+    /** In this time a server usually finds its leader. */
+    private static final long WAIT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** What a watch adds to a wait. None of the methods may block. */
+    public interface Follower {
+        /**
+         * Is offered each response after which others follow, in their order, on a thread of the network or the node.
+         *
+         * @return delivers it, and runs in the loop; empty to end the query, so that no later response is offered
+         */
+        Optional<Runnable> offer(ClientResponse.Answer response);
+
+        /** The leader has confirmed that there was no other change at this time of the client's clock. */
+        void unchangedAt(long nanos);
+
+        /** The cursor is from a former log. The follower cancels the query, and starts over. */
+        void logReplaced();
+    }
+
+    private final Engine engine;
+    private final RaftClient client;
+    private final String what;
+    private final long minIndex;
+    private final CompletableFuture<Optional<Answer>> result = new CompletableFuture<>();
+    private final int history;
+    private final long startNanos;
+    private byte[] query;
+
+    /** Null for a wait. */
+    private Follower follower;
+
+    private Executor trace = Runnable::run;
+    private long pollNanos = POLL_NANOS;
+    private long totalNanos = Long.MAX_VALUE;
+
+    /** Null between two requests. */
+    private CompletableFuture<Optional<ClientResponse.Answer>> call;
+
+    private boolean wantsLeader;
+    private boolean isAtLeader;
+    private boolean isIdleRequest;
+    private long sentNanos;
+    private long unchangedNanos;
+
+    private volatile boolean hasResponses;
+    private volatile boolean isRejecting;
+    private volatile boolean isAcknowledged;
+    private volatile long heardNanos;
+
+    /** @param minIndex the lowest log index of a response */
+    ParkedQuery(Engine engine, RaftClient client, String what, long minIndex) {
+        this.engine = engine;
+        this.client = client;
+        this.what = what;
+        this.minIndex = minIndex;
+        this.history = engine.history();
+        this.startNanos = engine.runtime().nanoTime();
+        this.unchangedNanos = startNanos;
+    }
+
+    /**
+     * Waits for one response of the leader, which knows a change first. From any thread.
+     *
+     * @param poll the query is sent again after this time, since a leader without a quorum hears of no change
+     * @return completed in the loop; empty after the total time. Cancel it to end the wait
+     */
+    public CompletableFuture<Optional<Answer>> await(Consumer<Query.Builder> fill, Duration poll, Duration total) {
+        wantsLeader = true;
+        pollNanos = Durations.toNanos(poll);
+        totalNanos = Durations.toNanos(total);
+        trace = engine.options().tracing().here();
+        return start(fill);
+    }
+
+    /**
+     * Follows the responses of any server. From any thread.
+     *
+     * @return the last response; empty if the server has forgotten the query. Cancel it to end the watch
+     */
+    public CompletableFuture<Optional<Answer>> watch(
+            Consumer<Query.Builder> fill, boolean atLeader, Follower newFollower) {
+        follower = newFollower;
+        wantsLeader = atLeader;
+        return start(fill.andThen(builder -> builder.setWithProgress(true)));
+    }
+
+    /** Reports that a response was progress, which older servers never send. From any thread. */
+    public void acknowledge() {
+        isAcknowledged = true;
+        engine.parked().serversAreCurrent(true);
+    }
+
+    /** Decodes a response, and throws its error. From any thread. */
+    public Answer parse(ClientResponse.Answer response) {
+        Answer answer = Wire.answer(response.answer(), what);
+        if (answer.hasError()) {
+            throw Failures.ofRefusal(what, answer.getError());
+        }
+        return answer;
+    }
+
+    private CompletableFuture<Optional<Answer>> start(Consumer<Query.Builder> fill) {
+        Optional<InvalidRequestException> rejection = RequestChecks.query(what, fill);
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
+        }
+        query = Wire.query(fill);
+        engine.loop().run(() -> {
+            if (follower != null) {
+                engine.parked().add(this);
+            }
+            result.whenComplete((answer, failure) -> engine.loop().run(this::stop));
+            send();
+        });
+        return result;
+    }
+
+    private void stop() {
+        engine.parked().remove(this);
+        abandonCall();
+    }
+
+    private void abandonCall() {
+        CompletableFuture<?> abandoned = call;
+        call = null;
+        if (abandoned != null) {
+            client.giveUp(abandoned, "the query has ended");
+        }
+    }
+
+    private void send() {
+        if (result.isDone()) {
+            return;
+        }
+        sentNanos = engine.runtime().nanoTime();
+        heardNanos = sentNanos;
+        long restNanos = totalNanos - (sentNanos - startNanos);
+        if (hasResponses || restNanos <= 0) {
+            result.complete(Optional.empty());
+            return;
+        }
+        isAtLeader = wantsLeader || engine.parked().avoidsFollowers();
+        isIdleRequest = follower != null && engine.parked().areServersCurrent();
+        ReadConsistency consistency = isAtLeader ? ReadConsistency.LINEARIZABLE : ReadConsistency.SESSION;
+        Duration timeout = Durations.atLeastOneMilli(
+                Duration.ofNanos(Math.min(isIdleRequest ? IDLE_NANOS : pollNanos, restNanos)));
+        trace.execute(() -> call = follower == null
+                ? client.await(consistency, minIndex, query, timeout)
+                : client.watch(consistency, minIndex, query, timeout, this::push));
+        CompletableFuture<Optional<ClientResponse.Answer>> sent = call;
+        engine.loop().when(sent, (response, failure) -> {
+            if (call == sent) {
+                call = null;
+                ended(response, failure);
+            }
+        });
+    }
+
+    private boolean push(ClientResponse.Answer response) {
+        hasResponses = true;
+        heardNanos = engine.runtime().nanoTime();
+        // A later response would move the cursor past a rejected one.
+        Optional<Runnable> delivery = isRejecting ? Optional.empty() : follower.offer(response);
+        if (delivery.isEmpty()) {
+            isRejecting = true;
+            return false;
+        }
+        engine.loop().execute(() -> {
+            // First, so that the reads of a listener see what it was told.
+            engine.reads().sawParked(response.appliedIndex());
+            engine.parked().served();
+            delivery.get().run();
+        });
+        return true;
+    }
+
+    private void ended(Optional<ClientResponse.Answer> response, Throwable failure) {
+        if (failure != null) {
+            failed(Failures.ofRead(what, failure));
+        } else if (response.isPresent()) {
+            answered(response.get());
+        } else if (follower == null || hasResponses) {
+            send();
+        } else if (engine.runtime().nanosSince(sentNanos) < POLL_NANOS / 2) {
+            // The server has no capacity for a response.
+            retry();
+        } else {
+            timedOut();
+        }
+    }
+
+    /** Nothing shows whether an older server still hears of changes, so every other request goes to the leader. */
+    private void timedOut() {
+        wantsLeader = !isAtLeader;
+        send();
+    }
+
+    private void answered(ClientResponse.Answer response) {
+        Answer answer;
+        try {
+            engine.reads().sawParked(response.appliedIndex());
+            answer = parse(response);
+        } catch (RequestException rejected) {
+            failed(rejected);
+            return;
+        }
+        if (follower != null) {
+            engine.parked().served();
+        }
+        result.complete(Optional.of(answer));
+    }
+
+    private void failed(RequestException failure) {
+        if (engine.isClosed()
+                || failure instanceof InvalidRequestException
+                || failure instanceof AccessDeniedException
+                || failure instanceof OlderServerException) {
+            result.completeExceptionally(failure);
+        } else {
+            LOG.debug("session {}: {}", engine.id(), failure.getMessage());
+            retry();
+        }
+    }
+
+    /** A wait has a caller, so it does not queue behind watches. */
+    private void retry() {
+        if (follower == null) {
+            engine.loop().schedule(WAIT_RETRY_NANOS - engine.runtime().nanosSince(sentNanos), this::send);
+        } else {
+            engine.parked().backOff().thenRun(this::send);
+        }
+    }
+
+    /** The server that has shown that it keeps this watch. */
+    Optional<String> server() {
+        return hasResponses && call != null ? client.serverOf(call) : Optional.empty();
+    }
+
+    /** Parks this watch again, after its server has fallen behind or has not acknowledged it. */
+    void move() {
+        if (call != null) {
+            abandonCall();
+            timedOut();
+        }
+    }
+
+    /**
+     * Called when the leader has told its log index.
+     *
+     * @param askedNanos when it was asked, which was after this watch had started
+     */
+    void check(long leaderIndex, long askedNanos) {
+        if (result.isDone()) {
+            return;
+        }
+        if (history != engine.history() || leaderIndex < minIndex) {
+            follower.logReplaced();
+        } else if (call != null && isIdleRequest && !isAcknowledged && askedNanos - heardNanos >= POLL_NANOS) {
+            engine.parked().serversAreCurrent(false);
+            move();
+        } else if (call != null && isAtLeader && !hasResponses && askedNanos - sentNanos > 0) {
+            confirm(sentNanos);
+        }
+    }
+
+    /** Called when the server of this watch is known to have applied all that was committed at a time. */
+    void confirm(long nanos) {
+        long nowNanos = engine.runtime().nanoTime();
+        if (call != null && nanos - heardNanos >= 0 && nowNanos - unchangedNanos >= UNCHANGED_NANOS) {
+            unchangedNanos = nowNanos;
+            follower.unchangedAt(nanos);
+        }
+    }
+}

@@ -51,7 +51,10 @@ public final class ClientCluster {
     private record Met(HostAndPort address, NodeId node, String clusterId, long lastIndex) {}
 
     private final String wantedId;
+    private final List<HostAndPort> given;
+    /** The servers among whose clusters this object chooses. */
     private final List<HostAndPort> addresses;
+
     private final ServiceConnectionLimits limits;
     private final Tls tls;
     private final NetworkThreads threads;
@@ -77,7 +80,8 @@ public final class ClientCluster {
             Tls tls,
             NetworkThreads threads) {
         this.wantedId = Objects.requireNonNull(wantedId, "clusterId");
-        this.addresses = List.copyOf(addresses);
+        this.given = List.copyOf(addresses);
+        this.addresses = wantedId.isEmpty() ? given : List.of();
         this.limits = limits;
         this.tls = tls;
         this.threads = threads;
@@ -101,7 +105,7 @@ public final class ClientCluster {
             ServiceConnectionLimits limits,
             Tls tls,
             NetworkThreads threads) {
-        return new ClientCluster(clusterId, clusterId.isEmpty() ? addresses : List.of(), limits, tls, threads);
+        return new ClientCluster(clusterId, addresses, limits, tls, threads);
     }
 
     /**
@@ -122,6 +126,11 @@ public final class ClientCluster {
     /** The cluster that the client named; empty if it named none. */
     String wantedId() {
         return wantedId;
+    }
+
+    /** Whether the client was given this address and no other. */
+    boolean isOnlyAddress(HostAndPort address) {
+        return given.equals(List.of(address));
     }
 
     /** Whether this object chooses the cluster. */

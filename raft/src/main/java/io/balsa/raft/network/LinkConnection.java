@@ -30,6 +30,11 @@ public interface LinkConnection {
          * @param isSpare whether the link has another connection, so that a failure of this one is no news
          */
         LinkConnection dial(Events events, boolean isSpare);
+
+        /** Notes a response, and returns whether another connection may reach a more useful server. */
+        default boolean wantsReconnectAfter(ClientResponse response) {
+            return false;
+        }
     }
 
     /** What happens to a connection. */

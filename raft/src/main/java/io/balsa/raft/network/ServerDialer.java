@@ -1,12 +1,16 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.proto.Hello;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetAddress;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,6 +32,8 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
     final RefusalLog refusals = new RefusalLog(LOG);
     private volatile Optional<Handshake.Welcome> server = Optional.empty();
     private int attempts;
+    /** Null if the client has other addresses to try. */
+    private final StuckLink stuck;
 
     /**
      * @param cluster the cluster that the server must belong to
@@ -52,6 +58,26 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
         this.tls = tls;
         this.threads = threads;
         this.loop = threads.nextLoop();
+        this.stuck = cluster.isOnlyAddress(address) ? new StuckLink(System::nanoTime, this::hasOtherNodes) : null;
+    }
+
+    @Override
+    public boolean wantsReconnectAfter(ClientResponse response) {
+        return stuck != null && stuck.wantsReconnectAfter(response);
+    }
+
+    /** Whether the name has several hosts, or a new connection reaches another node than the last one. */
+    private CompletableFuture<Boolean> hasOtherNodes() {
+        Optional<NodeId> current = server.map(Handshake.Welcome::nodeId);
+        return threads.resolve(address.host()).thenCompose(hosts -> {
+            // One host may have an address for each version of IP.
+            boolean areSeveral = Arrays.stream(hosts).skip(1).anyMatch(host -> host.getClass() == hosts[0].getClass());
+            return areSeveral
+                    ? CompletableFuture.completedFuture(true)
+                    : Greeting.send(address, limits, tls, threads)
+                            .thenApply(other -> other.isPresent()
+                                    && !other.map(Handshake.Welcome::nodeId).equals(current));
+        });
     }
 
     @Override

@@ -566,6 +566,10 @@ public final class ServerLink implements RaftService {
             if (this == main || this == spare) {
                 ServerLink.this.responded(this, id, response);
             }
+            if (this == main && dialer.wantsReconnectAfter(response)) {
+                // After the other responses that have arrived, which would otherwise become unknown outcomes.
+                loop.execute(() -> failed("the node there reaches no leader; trying another one", 0, false));
+            }
         }
 
         @Override

@@ -17,7 +17,7 @@ final class FaultyProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 8 << 10;
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final int serverPort;
+    private volatile int serverPort;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<Socket> dropped = new CopyOnWriteArrayList<>();
     private final Direction up = new Direction();
@@ -36,6 +36,11 @@ final class FaultyProxy implements AutoCloseable {
     /** Discards all further bytes of the open connections, and tells neither end. New connections work. */
     void dropConnections() {
         dropped.addAll(sockets);
+    }
+
+    /** Sends new connections to another server, like a load balancer. */
+    void leadTo(int otherPort) {
+        serverPort = otherPort;
     }
 
     void limitTo(long rate) {

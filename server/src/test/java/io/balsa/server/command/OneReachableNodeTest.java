@@ -10,11 +10,14 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.transaction.groups.GroupTransactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +90,24 @@ class OneReachableNodeTest {
 
         cli("member", "remove", leader).succeeded();
         assertThat(cli("member", "list").succeeded()).contains("removed: " + leader);
+    }
+
+    @Test
+    void aTransactionOverTwoClustersIsForwarded() {
+        SessionOptions patient =
+                SessionOptions.builder().requestTimeout(JarProcess.PATIENCE).build();
+        try (LocalCluster other = LocalCluster.start(1, node -> node.clusterId("other"));
+                Session north = Session.connect("127.0.0.1:" + clientPort(follower), patient);
+                Session south = Session.connect(other.clientAddresses(), patient);
+                GroupTransactions groups = GroupTransactions.over(Map.of("north", north, "south", south))) {
+            groups.transact(clusters -> {
+                clusters.put("north", "balance", "40");
+                clusters.put("south", "balance", "60");
+                return true;
+            });
+            assertThat(cli("kv", "get", "balance").succeeded()).isEqualTo("40\n");
+            assertThat(south.keyValues().get("balance").orElseThrow().text()).isEqualTo("60");
+        }
     }
 
     @Test

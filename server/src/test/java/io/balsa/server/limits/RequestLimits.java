@@ -170,7 +170,7 @@ final class RequestLimits {
                         trial.accepts(() -> trial.http("DELETE", "/v1/keys?prefix=" + trial.name(""), "")
                                 .thenAccept(answer -> assertThat(answer).contains(":" + (limit + 1))));
                     }),
-            Limit.of("page of a list, or the changes of one entry in a watch", StateLimit.ANSWER_BYTES)
+            Limit.of("page of a list, or response to a watch", StateLimit.ANSWER_BYTES)
                     .java((trial, limit) -> {
                         trial.acceptsAll(4, 1, i -> putOf(trial, trial.name(i), MIB - FIELD_BYTES));
                         trial.accepts(() -> trial.session()

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.session;
 
-/** Gets all keys of a range, and then their changes, in order and without gaps. Each watch calls it on its own thread, which may block. */
+/** Gets all keys of a range, and then their changes, in order and without gaps. Each watch calls it one call at a time, on a shared pool. It may block. */
 @FunctionalInterface
 public interface KeyChangeListener extends WatchListener {
     /**

@@ -1,6 +1,6 @@
 package io.balsa.statemachine.session;
 
-/** Gets the holders of a lock. Each watch calls its listener on its own thread, which may block. */
+/** Gets the holders of a lock. Each watch calls its listener one call at a time, on a shared pool. It may block. */
 public interface LockListener extends WatchListener {
     /**
      * Called first with the present holders, then after each change of holders, and again after a loss of the session. It

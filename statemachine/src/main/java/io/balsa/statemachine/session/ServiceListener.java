@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Gets the changes of services, in order and without gaps. Each watch calls its listener on its own thread, which may block. */
+/** Gets the changes of services, in order and without gaps. Each watch calls its listener one call at a time, on a shared pool. It may block. */
 public interface ServiceListener extends WatchListener {
     /**
      * Called with all instances: first of all, and again if the cluster no longer has the events since the last call, for

@@ -103,7 +103,7 @@ final class CommandWindow<T extends CommandWindow.Entrant> {
         return slot;
     }
 
-    /** A number for a keep-alive, whose result nobody needs. In a full window it is that of the last one, since a duplicate renews a session too. */
+    /** A number for a keep-alive, whose result is not needed. In a full window it is that of the last one, since a duplicate renews a session too. */
     long numberOfKeepAlive() {
         if (lastKeepAlive <= acknowledged() || span() < limits.upkeep()) {
             lastKeepAlive = ++last;

@@ -46,6 +46,8 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
 
     private BooleanSupplier isWanted;
     private boolean needsSession;
+    /** False if it is sent at once, with its whole timeout. */
+    private boolean hasWaited;
     /** Null while it has none, and if it is sent without one. */
     private ClusterSession session;
 
@@ -101,11 +103,17 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     void begin() {
-        sinceNanos = now();
         if (operation.isGivingBack()) {
             engine.commands().releaseBegan();
         }
+        startTimeout();
+    }
+
+    private void startTimeout() {
+        sinceNanos = now();
+        hasWaited = false;
         route();
+        hasWaited = true;
     }
 
     // ---- until it has a number -------------------------------------------------------------------------------------
@@ -220,7 +228,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         }
         isWanted = null;
         slot = window().enter(this);
-        sentNanos = now();
+        sentNanos = hasWaited ? now() : sinceNanos;
         if (session == null) {
             before = engine.reads().before();
             encoded = Proposer.encodeWithoutSession(command);
@@ -231,7 +239,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     private void propose() {
-        Duration timeout = hasTimeout()
+        Duration timeout = hasTimeout() && hasWaited
                 ? Duration.ofNanos(restNanos(sentNanos))
                 : engine.options().requestTimeout();
         call = engine.proposer().propose(encoded, isUpkeep(), session == null ? Retry.ONCE : retry, timeout);
@@ -308,8 +316,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
             // The leader rejects this format until all members know it. In a session the command needs only an older
             // one.
             needsSession = true;
-            sinceNanos = now();
-            route();
+            startTimeout();
         } else if (isCutOff && session != null) {
             fail(session.cutOff(operation.what(), failure));
         } else {

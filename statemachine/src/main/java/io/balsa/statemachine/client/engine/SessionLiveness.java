@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * suspended counts too. So the session ends here before it ends at the cluster. A client that is paused between a check and
  * its next step can still be wrong; only a fencing token protects against that.
  *
- * <p>Owned by the loop, but state and deadline can be read from any thread: a holder must learn of its loss even if the loop is late. Whoever finds the
+ * <p>Owned by the loop, but state and deadline can be read from any thread: a holder must learn of its loss even if the loop is late. The thread that finds the
  * deadline passed marks the session as lost, so that no later response can revive it.
  */
 public final class SessionLiveness {

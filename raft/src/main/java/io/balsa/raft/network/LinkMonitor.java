@@ -55,6 +55,8 @@ final class LinkMonitor {
     private long pongs;
     private long lastPingNanos;
     private long lastPongNanos;
+    /** When the last ping was sent that followed a request. */
+    private long lastRequestPingNanos;
 
     private long bytesSincePing;
     private long firstByteNanos;
@@ -81,6 +83,7 @@ final class LinkMonitor {
         this.nanosWithoutProgress = silenceNanos;
         this.lastPingNanos = loop.nanoTime();
         this.lastPongNanos = lastPingNanos;
+        this.lastRequestPingNanos = lastPingNanos;
     }
 
     // ---- events ----------------------------------------------------------------------------------------------------
@@ -102,6 +105,7 @@ final class LinkMonitor {
     /** Notes a ping, and returns its number for {@link #hasAnswered}. */
     long pinged() {
         lastPingNanos = loop.nanoTime();
+        lastRequestPingNanos = bytesSincePing > 0 ? lastPingNanos : lastRequestPingNanos;
         pings.add(new Ping(lastPingNanos, bytesSincePing, firstByteNanos));
         bytesSincePing = 0;
         return pongs + pings.size();
@@ -175,6 +179,11 @@ final class LinkMonitor {
 
     boolean hasAnswered(long ping) {
         return pongs >= ping;
+    }
+
+    /** The time between pings while requests wait. It grows with the age of the newest one, whose timeout may be short. */
+    long probeIntervalNanos(long maxNanos) {
+        return Math.min(maxNanos, Math.max(tickNanos, lastPingNanos - lastRequestPingNanos));
     }
 
     long nanosSincePing(long nowNanos) {

@@ -438,7 +438,8 @@ public final class ServerLink implements RaftService {
         if (isIdle) {
             monitor.allAnswered();
         }
-        long untilPing = (isIdle ? keepAliveNanos : probeNanos) - monitor.nanosSincePing(now);
+        long interval = isIdle ? keepAliveNanos : monitor.probeIntervalNanos(probeNanos);
+        long untilPing = interval - monitor.nanosSincePing(now);
         if (untilPing <= 0 && isIdle && closesWhenIdle && idleKeepAlives++ == MAX_IDLE_KEEP_ALIVES) {
             closeSpare();
             loseMain(CLOSED);

@@ -171,11 +171,21 @@ class ServerLinkTest {
     }
 
     @Test
+    void aConnectionThatIsDroppedAfterARequestHasArrivedIsReplacedBeforeTheRequestTimesOut() {
+        var command = send(command(1));
+        loop.run(300);
+        first().isMute = true;
+        loop.run(2_500);
+        assertThat(command).isDone();
+        assertThat(link.linkStatus().replacements()).isOne();
+    }
+
+    @Test
     void idleRequestsCostOnePingInASixthOfTheTtlHoweverManyTheyAre() {
         for (int i = 0; i < 100; i++) {
             park();
         }
-        loop.run(1_000);
+        loop.run(10_000);
         first().pings = 0;
         loop.run(60_000);
         assertThat(first().pings).isEqualTo(24);

@@ -71,7 +71,7 @@ final class CoordinationClient {
         }
         wasLost = state == SessionState.LOST;
         if (isOver(state) && !process.isGone()) {
-            session.detach();
+            expectNoFault("close", session.closeAsync());
             workload.open(process);
         }
     }

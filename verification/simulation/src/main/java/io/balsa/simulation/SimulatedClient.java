@@ -22,7 +22,6 @@ import java.util.function.Supplier;
 /** One client process on a machine of its own: its clock, its connections to the servers, and its lifetime. */
 final class SimulatedClient implements ClientProcess {
     private static final long MICRO = 1_000;
-    private static final long CALL_BACK_NANOS = 20 * MICRO;
     private static final int ONE_STRONG_READ_ANYWHERE_OF = 6;
     /** After this time without a response, a connection gives up. */
     private static final long CONNECTION_TIMEOUT_NANOS = 3_000_000_000L;
@@ -35,6 +34,7 @@ final class SimulatedClient implements ClientProcess {
     private final String name;
     private final SplittableRandom random;
     private final SimulatedClock clock;
+    private final ThreadDelays delays;
     private long pausedUntilNanos;
     private boolean gone;
 
@@ -44,6 +44,7 @@ final class SimulatedClient implements ClientProcess {
         this.endpoint = cluster.get().mostNodes() + number;
         this.name = name;
         this.random = world.random("client " + name);
+        this.delays = new ThreadDelays(world.random("threads of client " + name));
         this.clock = new SimulatedClock(world, cluster.get().pace(random), random.nextLong(1L << 50));
     }
 
@@ -389,7 +390,12 @@ final class SimulatedClient implements ClientProcess {
 
         @Override
         public Runnable schedule(long delayNanos, Runnable task) {
-            return scheduleUnless(() -> ended, delayNanos, task);
+            return scheduleUnless(() -> ended, delayNanos + delays.nextNanos(), task);
+        }
+
+        @Override
+        public Executor loop() {
+            return delays.isEmbedded() ? Runnable::run : turn -> world.after(delays.nextNanos(), () -> whenAwake(turn));
         }
 
         @Override
@@ -451,7 +457,7 @@ final class SimulatedClient implements ClientProcess {
 
         private void next() {
             world.after(
-                    CALL_BACK_NANOS,
+                    delays.nextNanos(),
                     () -> whenAwake(() -> {
                         tasks.peek().run();
                         tasks.poll();

@@ -1,8 +1,10 @@
 package io.balsa.statemachine;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -45,4 +47,13 @@ class ClientArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("..client.features", "..client.parked");
+
+    /** The loop owns the state of a client. */
+    @ArchTest
+    static final ArchRule NO_METHOD_IS_SYNCHRONIZED = noMethods()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideInAPackage("io.balsa.statemachine.client..")
+            .should()
+            .haveModifier(JavaModifier.SYNCHRONIZED);
 }

@@ -109,6 +109,9 @@ public final class KeyExport {
         long pageRevision = revision;
         spool(page);
         while (page.more()) {
+            if (pageRevision != revision && hasMissedChanges()) {
+                throw overtaken();
+            }
             KeyRange rest = range.after(page);
             try {
                 page = values.page(rest.atRevision(pageRevision));
@@ -151,9 +154,7 @@ public final class KeyExport {
         try {
             while (!keepsOnlyMissing(missingKeys)) {
                 if (hasMissedChanges() || !progress.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                    throw new CompactedException(
-                            "the cluster no longer has revision " + revision
-                                    + ", and its keys have changed faster than the export could follow; export the current state");
+                    throw overtaken();
                 }
                 progress.drainPermits();
             }
@@ -161,6 +162,11 @@ public final class KeyExport {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
+    }
+
+    private CompactedException overtaken() {
+        return new CompactedException("the cluster no longer has revision " + revision
+                + ", and its keys have changed faster than the export could follow; export the current state");
     }
 
     private synchronized boolean hasMissedChanges() {

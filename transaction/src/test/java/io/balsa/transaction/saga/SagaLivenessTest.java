@@ -10,6 +10,8 @@ import ch.qos.logback.core.AppenderBase;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.statemachine.transaction.TransactionId;
+import io.balsa.statemachine.transaction.Transactions;
 import io.balsa.transaction.proto.SagaRecord;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -137,6 +140,7 @@ class SagaLivenessTest {
     // ---- steps that hang -------------------------------------------------------------------------------------------
 
     @Test
+    @Tag("slow")
     void stepsThatIgnoreTheirInterruptHoldUpOnlyThemselves() {
         Queue<String> log = logOfWorkers();
         Saga<String> hanging = Saga.named("socket")
@@ -197,6 +201,7 @@ class SagaLivenessTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunnerWhoseExecutorRunsNothingHandsItsSagasOver() {
         logOfWorkers();
         Saga<String> saga = Saga.named("stalled").finalStep("a", NOTHING).build();
@@ -419,24 +424,44 @@ class SagaLivenessTest {
         until(() -> sagas.counts().ended(SagaState.DONE) == 100);
     }
 
+    /** Starts a saga without a runner. Its number is its id and the time of its start. */
+    private static void queue(Saga<String> saga, int number) {
+        SagaStore.await(new SagaStore(session.keyValues(), session)
+                .create(SagaRecord.newBuilder()
+                        .setSaga(saga.name())
+                        .setId("" + number)
+                        .setState(SagaRecord.State.RUNNING)
+                        .setStartedMillis(number)
+                        .setKeepMillis(HOUR.toMillis())
+                        .addAllSteps(saga.newSteps())
+                        .build()));
+    }
+
+    @Test
+    void aRecordThatATransactionHasLockedHoldsUpOnlyItsSaga() {
+        Saga<String> saga = Saga.named("locked").finalStep("a", NOTHING).build();
+        queue(saga, 1);
+        queue(saga, 2);
+        String group = session.participant().identify().join();
+        TransactionId stuck = new TransactionId("f".repeat(32), 7, 1);
+        session.participant()
+                .prepare(group, stuck, List.of(), List.of(Transactions.delete(SagaKeys.ofRecord("locked", "1"))))
+                .join();
+
+        open(runner(session, saga).takeOverAfter(Duration.ofSeconds(10)));
+
+        awaitState("locked", "2", SagaState.DONE);
+        session.participant().finish(group, stuck, false).join();
+        awaitState("locked", "1", SagaState.DONE);
+    }
+
     @Test
     void theOldestSagaOfAllDefinitionsLeavesTheQueueFirst() {
         SagaAction<String> notes = call -> calls.add(call.id());
         List<Saga<String>> definitions = List.of(
                 Saga.named("queue1").finalStep("a", notes).build(),
                 Saga.named("queue2").finalStep("a", notes).build());
-        SagaStore store = new SagaStore(session.keyValues(), session);
-        for (int i = 0; i < 6; i++) {
-            Saga<String> saga = definitions.get(i % 2);
-            SagaStore.await(store.create(SagaRecord.newBuilder()
-                    .setSaga(saga.name())
-                    .setId("" + i)
-                    .setState(SagaRecord.State.RUNNING)
-                    .setStartedMillis(i)
-                    .setKeepMillis(HOUR.toMillis())
-                    .addAllSteps(saga.newSteps())
-                    .build()));
-        }
+        IntStream.range(0, 6).forEach(i -> queue(definitions.get(i % 2), i));
 
         open(runner(session, definitions.get(0)).execute(definitions.get(1)).mostAtOnce(1));
 

@@ -194,7 +194,8 @@ final class LockTable {
         checks.ttl(command.getTtlMillis());
         Holding holding =
                 find(command.getName(), session, command.getOwnerSession(), command.getHolder(), command.getToken());
-        if (holding == null) {
+        // Another session may renew it. If its own has ended, the next step of expiry frees it, whatever its deadline.
+        if (holding == null || holding.session().isEnding()) {
             return Results.NOT_HOLDER;
         }
         beforeChange(holding.lock());

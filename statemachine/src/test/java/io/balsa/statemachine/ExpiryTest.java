@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.proto.Error;
+import io.balsa.statemachine.proto.RenewLock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,28 @@ class ExpiryTest {
         replica.passes(Expiry.STEP_MILLIS);
         assertThat(heldLocks()).isZero();
         assertThat(replica.machine().nextDeadlineMillis()).isEqualTo(StateMachine.NO_DEADLINE);
+    }
+
+    @Test
+    void anotherSessionCannotRenewALockWhoseSessionHasEnded() {
+        replica.uses(FormatVersions.EIGHTH);
+        TestSession owner = sessionWithLocks("lock", STEP);
+        long token = TestResults.token(owner.acquires("last", LONG_TTL, 0));
+        TestSession other = replica.open("other");
+        RenewLock renew = RenewLock.newBuilder()
+                .setName("last")
+                .setOwnerSession(owner.id())
+                .setHolder(owner.holder())
+                .setToken(token)
+                .setTtlMillis(LONG_TTL)
+                .build();
+        assertThat(other.send(other.next().setRenewLock(renew)).hasLockGranted())
+                .isTrue();
+
+        owner.closes();
+
+        assertThat(other.send(other.next().setRenewLock(renew))).isEqualTo(Results.NOT_HOLDER);
+        assertThat(replica.holdersOf("last")).containsExactly(owner.id());
     }
 
     @Test

@@ -92,6 +92,6 @@ public final class HistoryReader {
         } catch (MalformedInputException e) {
             throw new HistoryFormatException(source, lineNumber, "it is not UTF-8 text", e);
         }
-        return line.toString();
+        return line.toString().stripTrailing(); // without the CR of CRLF
     }
 }

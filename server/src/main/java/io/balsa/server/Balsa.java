@@ -83,7 +83,9 @@ public final class Balsa {
             WarmUp.startFor(arguments);
         }
         StandardOutput out = new StandardOutput(
-                new FileOutputStream(FileDescriptor.out), () -> Terminal.isTerminal(1), PipeReader::whenGone);
+                new FileOutputStream(FileDescriptor.out),
+                () -> Terminal.isTerminal(1) || StandardOutput.isDiscarded(),
+                PipeReader::whenGone);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         int exitCode = runTyped(out, err, arguments);
         if (exitCode == ExitCode.OK.code() && (out.checkError() || out.isUnread())) {

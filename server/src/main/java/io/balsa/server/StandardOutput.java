@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -31,7 +33,25 @@ public final class StandardOutput extends PrintWriter {
         this.whenReaderExits = whenReaderExits;
     }
 
-    /** Whether the output goes to a terminal, not to a file or another program. */
+    /** Whether this process writes to /dev/null. Then only the exit code counts, as in {@code if balsa kv get KEY >/dev/null}. */
+    static boolean isDiscarded() {
+        return Discarded.IS_TRUE;
+    }
+
+    /** Initialized on first use; each cell of a table may ask. */
+    private static final class Discarded {
+        static final boolean IS_TRUE = findOut();
+
+        private static boolean findOut() {
+            try {
+                return Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/null"));
+            } catch (IOException noSuchFiles) {
+                return false;
+            }
+        }
+    }
+
+    /** Whether the output goes to a terminal or is discarded, so that no file or program needs it to be exact. */
     public boolean isTerminal() {
         return isTerminal.getAsBoolean();
     }

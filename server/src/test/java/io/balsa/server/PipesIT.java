@@ -38,12 +38,21 @@ class PipesIT {
         }
     }
 
+    @Test
+    void discardedOutputNeedNotBeExact() {
+        try (ServedNode node = ServedNode.alone(directory)) {
+            String script = "printf '\\377' | \"$@\" kv put key - >&2; \"$@\" kv get key >/dev/null; echo \"code $?\";"
+                    + " \"$@\" txn then get key >/dev/null; echo \"code $?\"";
+            assertThat(run(node, script, "").out().lines()).containsExactly("code 0", "code 0");
+        }
+    }
+
     private Cli.Result run(ServedNode node, String script, String command) {
         try (JarProcess process = JarProcess.start(
                 directory,
                 Map.of("BALSA_CLUSTER", node.node().clientAddress()),
                 List.of("sh", "-c", script, "sh"),
-                List.of(command.split(" ")))) {
+                command.isEmpty() ? List.of() : List.of(command.split(" ")))) {
             return process.awaitEnd();
         }
     }

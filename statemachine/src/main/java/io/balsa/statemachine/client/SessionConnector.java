@@ -5,6 +5,7 @@ import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ClientMachines;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
@@ -67,6 +68,7 @@ public final class SessionConnector {
         Tls tls = Tls.open(options.tls());
         NetworkThreads threads = NetworkThreads.create("session", 1);
         ClientCluster cluster = ClientCluster.of(options.clusterId(), servers, limits, tls, threads);
+        ThreadTimer timer = machine.timer("balsa-client-session");
         RaftClient client = RaftClient.builder()
                 .name("session")
                 .addresses(names)
@@ -74,7 +76,7 @@ public final class SessionConnector {
                         address,
                         new NettyRaftService(
                                 HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads)))
-                .timer(machine.timer("balsa-client-session"))
+                .timer(timer)
                 .executor(Runnable::run)
                 .attemptTimeout(attemptTimeout(options))
                 .tracing(options.tracing())
@@ -84,7 +86,7 @@ public final class SessionConnector {
             threads.close();
         };
         ClientSession session = opening.open(
-                client, closeClient, options, new SessionThreads(machine, Optional.of(threads.taskLoop())));
+                client, closeClient, options, new SessionThreads(machine, Optional.of(threads.taskLoop()), timer));
         cluster.onChange(session::endedWithItsCluster);
         return session;
     }

@@ -51,11 +51,19 @@ public final class SessionThreads implements SessionRuntime {
         this.network = network;
     }
 
+    /** For a session with its own Raft client, whose timer it shares. */
+    public SessionThreads(ClientMachine machine, Optional<TaskLoop> network, ThreadTimer timer) {
+        this(machine, network);
+        this.timer = timer;
+    }
+
     @Override
     public void begin(long session) {
         prefix = "balsa-session-"
                 + (session == SessionOpener.NONE ? "background" + UNNUMBERED.incrementAndGet() : session) + "-";
-        timer = machine.timer(prefix + "timer");
+        if (timer == null) {
+            timer = machine.timer(prefix + "timer");
+        }
         callbackThread = new ApplicationThreads(prefix + "callbacks", 1);
         callbacks = gathering(callbackThread);
         events = new ApplicationThreads(prefix + "events", 1);

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Adds the handlers to every connection between Balsa's servers and clients, at the end that accepts it and at the end that opens it.
@@ -20,10 +21,16 @@ final class ConnectionPipeline {
      *
      * @param port what the port demands of certificates
      * @param idleTimeoutMillis the other side must send something in each period of this length
+     * @param tlsWork computes the keys and checks the certificates
      */
     static void ofListener(
-            Channel channel, Tls tls, TlsPort port, long idleTimeoutMillis, HandshakeAcceptor handshake) {
-        tls.addToListener(channel.pipeline(), port, handshake);
+            Channel channel,
+            Tls tls,
+            TlsPort port,
+            long idleTimeoutMillis,
+            HandshakeAcceptor handshake,
+            Executor tlsWork) {
+        tls.addToListener(channel.pipeline(), port, handshake, tlsWork);
         add(channel.pipeline(), idleTimeoutMillis, handshake);
     }
 

@@ -7,10 +7,12 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.netty.channel.Channel;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,6 +103,15 @@ public final class GroupClients {
                 ? gate.decide(hello, channel)
                 : ConnectionPipeline.move(channel, threads.nextLoop(), idleTimeoutMillis)
                         .thenCompose(moved -> gate.decide(hello, channel));
+    }
+
+    /**
+     * Where the TLS handshake of a new connection computes. After a leader change every forwarded client connects anew, and hundreds of
+     * handshakes on the thread of this port would delay its heartbeats.
+     */
+    Executor tlsWork() {
+        NetworkThreads threads = forForwarded;
+        return threads == null ? ImmediateExecutor.INSTANCE : threads.nextLoop();
     }
 
     /** @param threads of the same kind as those of this port */

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.port.RaftService;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -119,7 +120,8 @@ public final class NettyServiceServer implements AutoCloseable {
                 tls,
                 TlsPort.FOR_CLIENTS,
                 limits.idleTimeoutMillis(),
-                new HandshakeAcceptor(gate, refusals, "client", limits.handshakeTimeoutMillis()));
+                new HandshakeAcceptor(gate, refusals, "client", limits.handshakeTimeoutMillis()),
+                ImmediateExecutor.INSTANCE);
     }
 
     /**

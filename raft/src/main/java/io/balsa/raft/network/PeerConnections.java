@@ -15,6 +15,7 @@ import io.balsa.raft.storage.Introduction;
 import io.balsa.raft.storage.KnownPeers;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -175,12 +176,14 @@ final class PeerConnections {
     }
 
     private void initialize(SocketChannel channel) {
+        GroupClients served = clients;
         ConnectionPipeline.ofListener(
                 channel,
                 tls,
                 TlsPort.FOR_NODES,
                 limits.idleTimeoutMillis(),
-                new HandshakeAcceptor(this::decide, refusals, "peer", limits.handshakeTimeoutMillis()));
+                new HandshakeAcceptor(this::decide, refusals, "peer", limits.handshakeTimeoutMillis()),
+                served == null ? ImmediateExecutor.INSTANCE : served.tlsWork());
     }
 
     private CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {

@@ -4,8 +4,10 @@ import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 
@@ -99,13 +101,18 @@ public final class Tls {
      * Demands TLS on a connection that this process accepts.
      *
      * @param handshake answers a connection without TLS
+     * @param tlsWork computes the keys and checks the certificates
      */
-    void addToListener(ChannelPipeline pipeline, TlsPort port, HandshakeAcceptor handshake) {
-        context.ifPresent(tls -> pipeline.addLast(new TlsDetector(tls, port, handshake)));
+    void addToListener(ChannelPipeline pipeline, TlsPort port, HandshakeAcceptor handshake, Executor tlsWork) {
+        context.ifPresent(tls -> pipeline.addLast(new TlsDetector(tls, port, handshake, tlsWork)));
     }
 
     static SslHandler handler(SSLEngine engine) {
-        SslHandler handler = new SslHandler(engine);
+        return handler(engine, ImmediateExecutor.INSTANCE);
+    }
+
+    static SslHandler handler(SSLEngine engine, Executor tlsWork) {
+        SslHandler handler = new SslHandler(engine, tlsWork);
         // The time limit of Balsa's handshake covers that of TLS.
         handler.setHandshakeTimeoutMillis(0);
         return handler;

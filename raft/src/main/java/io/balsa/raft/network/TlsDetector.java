@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import java.util.concurrent.Executor;
 
 /**
  * Begins TLS at the end that accepts the connection. The first byte tells TLS from plain text. Plain text is refused in plain text, so that
@@ -17,11 +18,13 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
     private final TlsContext tls;
     private final TlsPort port;
     private final HandshakeAcceptor handshake;
+    private final Executor tlsWork;
 
-    TlsDetector(TlsContext tls, TlsPort port, HandshakeAcceptor handshake) {
+    TlsDetector(TlsContext tls, TlsPort port, HandshakeAcceptor handshake, Executor tlsWork) {
         this.tls = tls;
         this.port = port;
         this.handshake = handshake;
+        this.tlsWork = tlsWork;
     }
 
     @Override
@@ -34,7 +37,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = context.pipeline();
         if (first.getUnsignedByte(first.readerIndex()) == TLS_HANDSHAKE) {
             pipeline.addAfter(context.name(), null, new TlsAcceptor(tls));
-            pipeline.addAfter(context.name(), null, Tls.handler(tls.accepting(port.onlyNodes())));
+            pipeline.addAfter(context.name(), null, Tls.handler(tls.accepting(port.onlyNodes()), tlsWork));
         } else {
             handshake.refuseAll(port.wayOut());
         }

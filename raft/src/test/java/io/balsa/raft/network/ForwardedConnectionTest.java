@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
@@ -11,13 +12,23 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.tls.TestCertificates;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** How a leader takes a connection that says whose requests it carries. */
 @Timeout(120)
@@ -26,6 +37,8 @@ class ForwardedConnectionTest {
     private static final String CLIENT = "192.0.2.7";
 
     private final NodeIdentity self = NodeIdentity.ofThisRun("shop", NodeId.of("n1"), NodeIdentity.randomId(), "");
+
+    private final GroupClients members = new GroupClients(self, ServiceLimits.DEFAULT);
 
     private volatile ClientIdentity identity;
     private volatile String thread;
@@ -54,7 +67,6 @@ class ForwardedConnectionTest {
 
     @BeforeEach
     void listen() {
-        GroupClients members = new GroupClients(self, ServiceLimits.DEFAULT);
         members.begin("sessions", service);
         clientPort.serveForwardedOf(members);
         memberPort.serve(members);
@@ -83,6 +95,29 @@ class ForwardedConnectionTest {
         forwardTo(memberPort.port());
         assertThat(identity).isEqualTo(new ClientIdentity(CLIENT, Optional.empty(), true, Optional.empty(), true));
         assertThat(thread).contains("n1-clients");
+    }
+
+    @Test
+    void theTlsHandshakeOfAConnectionToTheMemberPortIsComputedAwayFromRaftsThread(@TempDir Path folder)
+            throws Exception {
+        Tls tls = Tls.open(Optional.of(TestCertificates.create(folder, "CA").node("n1")));
+        SSLEngine client = tls.context().orElseThrow().dialing("127.0.0.1");
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), hello);
+        Queue<Runnable> tlsWork = new ArrayDeque<>();
+        EmbeddedChannel channel = new EmbeddedChannel(
+                new TlsDetector(tls.context().orElseThrow(), TlsPort.FOR_NODES, null, tlsWork::add));
+
+        channel.writeInbound(Unpooled.wrappedBuffer(hello.flip()));
+        assertThat(channel.outboundMessages()).isEmpty();
+        tlsWork.remove().run();
+        channel.runPendingTasks();
+        assertThat(channel.outboundMessages()).isNotEmpty();
+        assertThatThrownBy(channel::finishAndReleaseAll).isInstanceOf(ClosedChannelException.class);
+
+        assertThat(CompletableFuture.supplyAsync(() -> Thread.currentThread().getName(), members.tlsWork())
+                        .join())
+                .contains("n1-clients");
     }
 
     @Test

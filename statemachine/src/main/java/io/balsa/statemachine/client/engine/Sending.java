@@ -110,7 +110,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     private void startTimeout() {
-        sinceNanos = now();
+        sinceNanos = nanoTime();
         hasWaited = false;
         route();
         hasWaited = true;
@@ -139,7 +139,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
 
     private void awaitSession() {
         session = null;
-        pause(restNanos(now()), this::givenUp);
+        pause(restNanos(nanoTime()), this::givenUp);
         engine.sessions().whenOpen(this);
     }
 
@@ -228,7 +228,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         }
         isWanted = null;
         slot = window().enter(this);
-        sentNanos = hasWaited ? now() : sinceNanos;
+        sentNanos = hasWaited ? nanoTime() : sinceNanos;
         if (session == null) {
             before = engine.reads().before();
             encoded = Proposer.encodeWithoutSession(command);
@@ -290,7 +290,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         long delayNanos = LOCKED_RETRIES.delayNanos(lockedRetries++);
         if (!hasTimeout()
                 || !CommandKinds.mayWaitForTransaction(command)
-                || now() + delayNanos - firstLockedNanos >= timeoutNanos()) {
+                || nanoTime() + delayNanos - firstLockedNanos >= timeoutNanos()) {
             return false;
         }
         pause(delayNanos, this::route);
@@ -380,7 +380,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         return Durations.toNanos(engine.options().requestTimeout());
     }
 
-    private long now() {
+    private long nanoTime() {
         return engine.runtime().nanoTime();
     }
 }

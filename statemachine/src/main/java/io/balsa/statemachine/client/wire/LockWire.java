@@ -40,7 +40,7 @@ public final class LockWire {
                 .build();
     }
 
-    /** @param name the name of the lock, which older servers do not send */
+    /** Takes the name of the lock from the caller, since older servers do not send it. */
     public static LockInfo info(String name, LockState state, String what) {
         if (!state.getHeld()) {
             return LockInfo.free(name);

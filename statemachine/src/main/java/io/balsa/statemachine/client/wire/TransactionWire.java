@@ -78,7 +78,7 @@ public final class TransactionWire {
         return counter.isLatch() ? CounterKind.COUNTER_KIND_LATCH : CounterKind.COUNTER_KIND_ATOMIC_LONG;
     }
 
-    /** @param holders gives the next unused holder number of the session */
+    /** Converts an action; {@code holders} gives the next unused holder number of the session. */
     public static io.balsa.statemachine.proto.Action toProto(Action action, LongSupplier holders) {
         io.balsa.statemachine.proto.Action.Builder message = io.balsa.statemachine.proto.Action.newBuilder();
         if (action instanceof Action.Put put) {

@@ -9,6 +9,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.UseFormat;
 import java.time.Duration;
@@ -138,6 +139,35 @@ class BackpressureTest {
         assertThat(done(session.services().deregisterAsync("shop", "a"))).isTrue();
         assertThat(registered).isCompleted();
         assertThat(puts).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void registrationsDoNotOvertakeADeregistrationThatWaits() {
+        Services services = open().services();
+        bulkMillis = 100;
+        List<CompletableFuture<?>> calls = List.of(
+                services.registerAsync(ServiceInstance.of("shop", "a", "host", 1)),
+                services.deregisterAsync("shop", "a"),
+                services.registerAsync(ServiceInstance.of("shop", "a", "host", 2)),
+                services.registerAsync(ServiceInstance.of("shop", "a", "host", 3)));
+        calls.forEach(this::done);
+        assertThat(cluster.commands())
+                .filteredOn(command -> command.hasRegisterService() || command.hasDeregisterService())
+                .extracting(
+                        command -> command.getRegisterService().getInstance().getPort())
+                .containsExactly(1, 0, 2, 3);
+    }
+
+    @Test
+    void detachWaitsForADeregistrationThatWaitsForItsRegistration() {
+        ClientSession session = (ClientSession) open();
+        bulkMillis = 100;
+        upkeepMillis = 100;
+        CompletableFuture<Long> unused = session.services().registerAsync(ServiceInstance.of("shop", "a", "host", 1));
+        CompletableFuture<Boolean> deregistered = session.services().deregisterAsync("shop", "a");
+        done(session.engine().released());
+        assertThat(cluster.commands()).anyMatch(Command::hasDeregisterService);
+        assertThat(done(deregistered)).isTrue();
     }
 
     @Test

@@ -167,6 +167,12 @@ public final class Sender {
         return released;
     }
 
+    /** Makes {@link #released} wait for a release whose command is submitted later. Only in the loop. */
+    public void expectRelease(CompletableFuture<?> release) {
+        releaseBegan();
+        engine.loop().when(release, (result, failure) -> releaseEnded());
+    }
+
     void releaseBegan() {
         releases++;
     }

@@ -3,6 +3,7 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
@@ -21,6 +22,7 @@ import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.client.SessionlessClient;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Put;
+import io.balsa.statemachine.proto.Query;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -53,6 +55,7 @@ class IdleWatchesTest {
             time));
     private final List<KeyChanges> reported = new ArrayList<>();
     private int messages;
+    private int denials;
 
     private final class Server implements RaftService {
         /** Its history holds 64 KiB. */
@@ -62,6 +65,7 @@ class IdleWatchesTest {
         private long applied;
         private boolean isReachable = true;
         private boolean isReplicating = true;
+        private boolean sendsProgress = true;
 
         void apply(byte[] command) {
             if (isReplicating) {
@@ -84,6 +88,9 @@ class IdleWatchesTest {
                 return CompletableFuture.completedFuture(new ClientResponse.Status(status(hint)));
             } else if (this != leader && read.consistency() == ReadConsistency.LINEARIZABLE) {
                 return CompletableFuture.completedFuture(new ClientResponse.NotLeader(Optional.of(hint)));
+            } else if (ByteString.copyFrom(read.query()).toStringUtf8().contains("secret/")) {
+                denials++;
+                return CompletableFuture.completedFuture(new ClientResponse.Denied("no permission"));
             } else {
                 return serve(read);
             }
@@ -106,7 +113,8 @@ class IdleWatchesTest {
                     Optional.empty());
         }
 
-        @SuppressWarnings("FutureReturnValueIgnored")
+        // Futures are compared by identity.
+        @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"})
         private CompletableFuture<ClientResponse> serve(ClientRequest.Read read) {
             CompletableFuture<ClientResponse> response = new CompletableFuture<>();
             CompletableFuture<byte[]> reply = new CompletableFuture<>();
@@ -121,7 +129,7 @@ class IdleWatchesTest {
             time.schedule(TimeUnit.MILLISECONDS.toNanos(read.timeoutMillis()), end);
             if (read.minIndex() <= applied) {
                 machine.watch(
-                        read.query(),
+                        sendsProgress ? read.query() : withoutProgress(read.query()),
                         answer -> {
                             messages++;
                             if (!read.watcher().take(new ClientResponse.Answer(applied, answer, true))) {
@@ -131,6 +139,17 @@ class IdleWatchesTest {
                         reply);
             }
             return response;
+        }
+    }
+
+    private static byte[] withoutProgress(byte[] query) {
+        try {
+            return Query.parseFrom(query).toBuilder()
+                    .clearWithProgress()
+                    .build()
+                    .toByteArray();
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -245,6 +264,59 @@ class IdleWatchesTest {
         follower.isReachable = true;
         time.advance(2_000);
         assertReportedOnly(revision);
+    }
+
+    @Test
+    void closedWatchesDoNotDelayTheRetryOfAnother() {
+        List<KeyWatch> watches = idleWatches(1_000);
+        leader.disconnect();
+        follower.disconnect();
+        time.advance(1);
+        watches.subList(0, 999).forEach(KeyWatch::close);
+
+        long revision = put("quiet/999/a", 1);
+        leader.isReachable = true;
+        follower.isReachable = true;
+        time.advance(1_000);
+
+        assertReportedOnly(revision);
+    }
+
+    @Test
+    void watchesResumeAtOlderServersWhichAcknowledgeNone() {
+        leader.sendsProgress = false;
+        follower.sendsProgress = false;
+        idleWatches(1_000);
+        leader.disconnect();
+        follower.disconnect();
+        time.advance(20_000);
+
+        leader.isReachable = true;
+        follower.isReachable = true;
+        time.advance(7_000);
+
+        assertThat(leader.inFlight.size() + follower.inFlight.size()).isEqualTo(1_000);
+    }
+
+    @Test
+    void theEventsOfOneWatchDoNotSpeedUpTheRetriesOfAnother() {
+        idleWatches(1);
+        client.keyValues().watch(KeyRange.of("secret/"), new KeyChangeListener() {
+            @Override
+            public void onChanges(KeyChanges changes) {}
+
+            @Override
+            public boolean waitsForRight() {
+                return true;
+            }
+        });
+
+        for (int i = 0; i < 1_000; i++) {
+            put("quiet/0/a", 1);
+        }
+
+        assertThat(reported).hasSize(1_000);
+        assertThat(denials).isBetween(2, 10);
     }
 
     @Test

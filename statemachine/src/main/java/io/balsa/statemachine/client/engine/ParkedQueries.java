@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>A probe asks the leader for its log index, and each server with watches whether it has come as far. A server that is cut off from the
  *       others looks just like one without changes, so its watches move to the leader.
- *   <li>Failed watches queue for their retry. A few go after each backoff, and each success releases more.
+ *   <li>Failed watches queue for their retry. A few go after each backoff, and each success releases more. A successful probe releases all,
+ *       since an older server does not acknowledge a watch.
  * </ul>
  *
  * <p>Its state belongs to the {@link Loop}. The public methods may be called from any thread.
@@ -85,7 +86,7 @@ public final class ParkedQueries {
         }
     }
 
-    /** A server has responded to a watch. */
+    /** A server has sent its first response to a query. Later ones don't count, or a busy watch would set the pace for those that fail. */
     void served() {
         release(RETRIES_PER_SUCCESS);
         if (retries.isEmpty()) {
@@ -136,6 +137,7 @@ public final class ParkedQueries {
             if (failure == null) {
                 earlier.forEach(watch -> watch.check(leaderIndex, askedNanos));
                 checkServers(earlier, leaderIndex, askedNanos);
+                release(retries.size());
             }
             engine.loop().schedule(PROBE_NANOS, this::probe);
         });

@@ -79,6 +79,9 @@ public final class ParkedQuery {
     /** Null between two requests. */
     private CompletableFuture<Optional<ClientResponse.Answer>> call;
 
+    /** Its last turn in the queue of retries; null before the first failure. */
+    private CompletableFuture<Void> retryTurn;
+
     private boolean wantsLeader;
     private boolean isAtLeader;
     private boolean isIdleRequest;
@@ -160,6 +163,9 @@ public final class ParkedQuery {
 
     private void stop() {
         engine.parked().remove(this);
+        if (retryTurn != null) {
+            retryTurn.cancel(false);
+        }
         abandonCall();
     }
 
@@ -200,6 +206,7 @@ public final class ParkedQuery {
     }
 
     private boolean push(ClientResponse.Answer response) {
+        boolean isFirst = !hasResponses;
         hasResponses = true;
         heardNanos = engine.runtime().nanoTime();
         // A later response would move the cursor past a rejected one.
@@ -211,7 +218,9 @@ public final class ParkedQuery {
         engine.loop().execute(() -> {
             // First, so that the reads of a listener see what it was told.
             engine.reads().sawParked(response.appliedIndex());
-            engine.parked().served();
+            if (isFirst) {
+                engine.parked().served();
+            }
             delivery.get().run();
         });
         return true;
@@ -247,7 +256,7 @@ public final class ParkedQuery {
             failed(rejected);
             return;
         }
-        if (follower != null) {
+        if (follower != null && !hasResponses) {
             engine.parked().served();
         }
         result.complete(Optional.of(answer));
@@ -270,7 +279,8 @@ public final class ParkedQuery {
         if (follower == null) {
             engine.loop().schedule(WAIT_RETRY_NANOS - engine.runtime().nanosSince(sentNanos), this::send);
         } else {
-            engine.parked().backOff().thenRun(this::send);
+            retryTurn = engine.parked().backOff();
+            retryTurn.thenRun(this::send);
         }
     }
 

@@ -57,7 +57,7 @@ public final class OrderShop {
                 Session session = node.openSession(); // waits for the others
                 Sagas sagas = Sagas.builder(session)
                         .execute(order)
-                        .takeOverAfter(Duration.ofSeconds(3))
+                        .takeOverAfter(Duration.ofSeconds(6))
                         .build()) {
             for (String number : List.of(arguments).subList(4, arguments.length)) {
                 sagas.start(order, number, "tea");

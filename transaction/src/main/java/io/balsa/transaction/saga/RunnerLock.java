@@ -67,13 +67,14 @@ final class RunnerLock {
                         .showing(session.options().clientName()))
                 .whenComplete((acquired, failure) -> {
                     grant = failure == null ? acquired : Optional.empty();
-                    firstAttempt.complete(null);
                     if (failure != null || acquired.isEmpty()) {
                         LOG.warn("sagas can't go on yet, since their lock can't be acquired", failure);
                         schedule(this::acquire, RETRY_MILLIS);
+                        firstAttempt.complete(null);
                         return;
                     }
-                    schedule(this::renew, ttl.toMillis() / RENEWALS_PER_TTL);
+                    scheduleRenewal(acquired.get());
+                    firstAttempt.complete(null);
                     onAcquired.run();
                 });
     }
@@ -92,9 +93,17 @@ final class RunnerLock {
             // After a failure, the cluster may still know the lock.
             if (failure == null) {
                 grant = renewed;
+                scheduleRenewal(renewed.get());
+            } else {
+                schedule(this::renew, ttl.toMillis() / RENEWALS_PER_TTL);
             }
-            schedule(this::renew, ttl.toMillis() / RENEWALS_PER_TTL);
         });
+    }
+
+    /** A slow response has already used a part of the TTL. */
+    private void scheduleRenewal(LockGrant held) {
+        long usedMillis = ttl.minus(held.remaining(session.machine())).toMillis();
+        schedule(this::renew, ttl.toMillis() / RENEWALS_PER_TTL - usedMillis);
     }
 
     private void schedule(Runnable task, long delayMillis) {

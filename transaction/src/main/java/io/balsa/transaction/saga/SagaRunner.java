@@ -93,8 +93,9 @@ final class SagaRunner {
     }
 
     void start() {
-        ownLock.acquire();
         definitions.keySet().forEach(saga -> signals.add(store.watchSignals(saga, changes -> signal(saga, changes))));
+        // Last, since the TTL runs from the request, and a process that has just started is slow.
+        ownLock.acquire();
         long intervalMillis = Math.max(1, options.takeOverAfter().toMillis() / SCANS_PER_TTL);
         Future<?> unused = timer.scheduleWithFixedDelay(
                 takeovers::scanSoon, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);

@@ -283,6 +283,26 @@ class IdleWatchesTest {
     }
 
     @Test
+    void watchesThatWereClosedBeforeTheirListDoNotDelayAnother() {
+        put("first", 1);
+        leader.disconnect();
+        follower.disconnect();
+        List<KeyWatch> watches = new ArrayList<>();
+        for (int i = 0; i < 500; i++) {
+            watches.add(watch("closed/"));
+        }
+        time.advance(MINUTE);
+        watch("quiet/");
+        time.advance(11_000);
+        watches.forEach(KeyWatch::close);
+
+        leader.isReachable = true;
+        time.advance(2_000);
+
+        assertThat(reported).extracting(KeyChanges::kind).containsExactly(KeyChanges.Kind.FIRST_STATE);
+    }
+
+    @Test
     void watchesResumeAtOlderServersWhichAcknowledgeNone() {
         leader.sendsProgress = false;
         follower.sendsProgress = false;

@@ -382,7 +382,10 @@ abstract class WatchLoop implements Dependents.Dependent {
         if (cause instanceof OlderServerException) {
             unknownQuery();
         }
-        engine.parked().backOff().thenRun(() -> executor.execute(this::step));
+        // A watch that is closed cancels its turn, and so leaves it to another.
+        CompletableFuture<Void> turn = engine.parked().backOff();
+        asking = turn;
+        turn.whenComplete((due, cancelled) -> executor.execute(this::step));
     }
 
     private <T> void take(T value, Consumer<T> taker) {

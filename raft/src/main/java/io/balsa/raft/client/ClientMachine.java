@@ -2,6 +2,7 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.RaftService;
+import java.util.concurrent.Executor;
 
 /**
  * The machine of a client, as far as the client depends on it: its clock, timers that go by this clock, and the way to the servers. A test
@@ -21,6 +22,11 @@ public interface ClientMachine extends Clock {
     /** A timer for the ends of leases; see {@link ThreadTimer#ThreadTimer(String, Clock)}. */
     default ThreadTimer leaseTimer(String threadName) {
         return new ThreadTimer(threadName, this);
+    }
+
+    /** Runs the turns of a client's loop on a thread. A test that moves the clock must know when they are done. */
+    default Executor loopOn(Executor thread) {
+        return thread;
     }
 
     /**

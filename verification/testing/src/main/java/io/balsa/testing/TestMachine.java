@@ -5,7 +5,10 @@ import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.memory.MovableClock;
 import io.balsa.raft.port.RaftService;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -14,6 +17,7 @@ final class TestMachine implements ClientMachine {
     private final MovableClock clock = new MovableClock();
     private final List<ThreadTimer> timers = new CopyOnWriteArrayList<>();
     private final List<CuttableWay> ways = new CopyOnWriteArrayList<>();
+    private final Set<Object> turns = ConcurrentHashMap.newKeySet();
     private volatile boolean isCut;
     private volatile boolean isDead;
 
@@ -36,6 +40,31 @@ final class TestMachine implements ClientMachine {
     @Override
     public ThreadTimer leaseTimer(String threadName) {
         return timer(threadName);
+    }
+
+    @Override
+    public Executor loopOn(Executor thread) {
+        return task -> {
+            Object turn = new Object();
+            turns.add(turn);
+            try {
+                thread.execute(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        turns.remove(turn);
+                    }
+                });
+            } catch (RuntimeException rejected) {
+                turns.remove(turn);
+                throw rejected;
+            }
+        };
+    }
+
+    /** The turns of the client's loop that are queued or running. */
+    Stream<Object> turns() {
+        return turns.stream();
     }
 
     @Override

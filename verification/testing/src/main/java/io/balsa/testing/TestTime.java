@@ -98,13 +98,21 @@ final class TestTime {
         int rounds = 0;
         do {
             await(this::areTimersDone);
+            // Timers only enqueue the work in the client's loop, and so do responses.
+            awaitTurns();
             Set<Object> sent = changesUnderWay();
             await(() -> Collections.disjoint(sent, changesUnderWay()));
             nodes.settle(TestNodes.PATIENCE);
             // An answer may be the reason for something else.
             awake().forEach(client -> client.awaitSentAnswers(serves));
+            awaitTurns();
             rounds++;
         } while (rounds < MOST_ROUNDS && !(areTimersDone() && changesUnderWay().isEmpty()));
+    }
+
+    private void awaitTurns() {
+        Set<Object> current = awake().flatMap(TestMachine::turns).collect(Collectors.toSet());
+        await(() -> awake().flatMap(TestMachine::turns).noneMatch(current::contains));
     }
 
     private boolean areTimersDone() {

@@ -99,12 +99,12 @@ public final class SessionThreads implements SessionRuntime {
 
     @Override
     public Executor loop() {
-        return network.<Executor>map(thread -> thread::execute).orElse(Runnable::run);
+        return machine.loopOn(network.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
     }
 
     @Override
     public Executor busyLoop() {
-        return network.isPresent() ? loop() : BUSY_LOOPS;
+        return network.isPresent() ? loop() : machine.loopOn(BUSY_LOOPS);
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class GroupClients {
     }
 
     /**
-     * Where the TLS handshake of a new connection computes. After a leader change every forwarded client connects anew, and hundreds of
+     * Where the TLS handshake of a new connection computes. After a leader change every forwarded client reconnects, and hundreds of
      * handshakes on the thread of this port would delay its heartbeats.
      */
     Executor tlsWork() {

@@ -229,15 +229,26 @@ final class Workers {
 
     private synchronized void startSpareThreads() {
         for (int jobs = queue.size(); jobs > 0 && spareThreads < abandoned.size() && hasOverdueJob(); jobs--) {
-            Thread spare = DaemonThreads.create("balsa-saga-spare", () -> {
-                boolean hadJob = true;
-                while (hadJob) {
-                    hadJob = run(nextForSpareThread());
-                }
-            });
+            Thread spare = DaemonThreads.create("balsa-saga-spare", this::runSpareThread);
             spare.setContextClassLoader(abandoned.iterator().next().classLoader);
             spare.start();
             spareThreads++;
+        }
+    }
+
+    private void runSpareThread() {
+        boolean hadJob = true;
+        try {
+            while (hadJob) {
+                hadJob = run(nextForSpareThread());
+            }
+        } finally {
+            if (hadJob) {
+                // A job has thrown. The next check replaces this thread.
+                synchronized (this) {
+                    spareThreads--;
+                }
+            }
         }
     }
 

@@ -52,8 +52,7 @@ import java.util.function.UnaryOperator;
  * <p><b>Backpressure.</b> Up to 4,096 commands and as many reads are in flight. Further ones queue in order, and their timeout restarts whenever one
  * ahead of them completes, so a call behind a long queue may take longer than the request timeout. Asynchronous calls are rejected beyond 64 MiB.
  * Releases, renewals and {@link #close} overtake the queue: wait for the writes that a lock protects before you release it. Commands that are
- * still queued when the session is lost are sent in the next one, when its locks are gone. To prevent that, write in a {@link #transaction} that
- * checks the lock.
+ * still queued when the session is lost fail with {@code NotAppliedException}, and are not sent in the next one.
  *
  * <p>Durations of many years, up to the longest possible, mean "forever".
  *

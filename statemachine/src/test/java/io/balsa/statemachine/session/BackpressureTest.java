@@ -11,10 +11,13 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.Error;
+import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.UseFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -180,6 +183,44 @@ class BackpressureTest {
         assertThatThrownBy(puts.get(1_999)::join)
                 .hasCauseInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("was not sent: it was queued");
+    }
+
+    /** The next session does not have the locks that protected them. */
+    @Test
+    void queuedCommandsAreNotSentInTheNextSession() {
+        ClientSession session = (ClientSession) open();
+        bulkMillis = 100;
+        List<CompletableFuture<Long>> inWindow = put(session.keyValues(), 512);
+        CompletableFuture<Long> queued = session.keyValues().putAsync("queued", new byte[1]);
+
+        session.engine().sessions().present().endedWithItsCluster();
+        CompletableFuture<Long> later = session.keyValues().putAsync("later", new byte[1]);
+
+        assertThatThrownBy(() -> done(queued))
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("was lost before a server had it");
+        assertThat(done(later)).isPositive();
+        assertThat(inWindow).allMatch(CompletableFuture::isDone);
+        assertThat(cluster.commands())
+                .noneMatch(command -> command.getPut().getKey().equals("queued"));
+    }
+
+    @Test
+    void aCommandThatWaitsForALockedKeyIsNotSentInTheNextSession() {
+        ClientSession session = (ClientSession) open();
+        byte[] locked = Result.newBuilder()
+                .setError(Error.newBuilder().setCode(Error.Code.LOCKED))
+                .build()
+                .toByteArray();
+        cluster.refuse(command -> Optional.of(new ClientResponse.Applied(1, locked)));
+        CompletableFuture<Long> put = session.keyValues().putAsync("key", new byte[1]);
+        time.advance(1);
+        cluster.refuse(command -> Optional.empty());
+
+        session.engine().sessions().present().endedWithItsCluster();
+
+        assertThatThrownBy(() -> done(put)).hasCauseInstanceOf(NotAppliedException.class);
+        assertThat(cluster.commands()).noneMatch(Command::hasPut);
     }
 
     @Test

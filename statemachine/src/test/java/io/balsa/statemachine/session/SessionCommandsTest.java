@@ -128,6 +128,26 @@ class SessionCommandsTest {
                 .hasMessageContaining("safe to try again");
     }
 
+    /** Its outcome would probably be unknown. */
+    @Test
+    void aCommandWhoseSessionOpensAtTheEndOfItsTimeoutIsNotSent() {
+        session.engine().sessions().present().endedWithItsCluster();
+        CompletableFuture<Outcome> outcome = session.engine().commands().submit(operation("put 'k'"));
+        runtime.advance(REQUEST_TIMEOUT.toMillis() - 1, TimeUnit.MILLISECONDS);
+
+        Result.Builder opened =
+                Result.newBuilder().setSessionOpened(SessionOpened.newBuilder().setSession(8));
+        server.answer(1, opened);
+        // After so late a response, the client renews the session before it uses it.
+        server.answer(2, opened);
+
+        assertThat(session.id()).isEqualTo(8);
+        assertThat(sent).as("the requests that open the sessions").hasSize(3);
+        assertThatThrownBy(() -> outcome.getNow(null))
+                .hasCauseInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("put 'k' was not sent");
+    }
+
     /** A retry is useless then, unlike after a loss. */
     @Test
     void aCommandThatWasNotSentBeforeTheSessionWasClosedSaysSo() {

@@ -55,6 +55,11 @@ final class CallQueue<T extends CallQueue.Entry> {
                 + " which the cluster has not completed in time; it is safe to try again");
     }
 
+    /** Whether a call that has waited has too little time left to be sent. */
+    static boolean isTooLate(long restNanos, long timeoutNanos) {
+        return restNanos < timeoutNanos / MIN_REST_DIVISOR;
+    }
+
     boolean isEmpty() {
         return entries.isEmpty();
     }
@@ -77,7 +82,7 @@ final class CallQueue<T extends CallQueue.Entry> {
     void drain(Predicate<T> fits, Consumer<T> start) {
         while (!entries.isEmpty() && fits.test(entries.peek())) {
             T next = entries.remove();
-            if (next.hasTimeout() && restNanos(next, runtime.nanoTime()) < timeoutNanos / MIN_REST_DIVISOR) {
+            if (next.hasTimeout() && isTooLate(restNanos(next, runtime.nanoTime()), timeoutNanos)) {
                 next.timedOut();
             } else {
                 start.accept(next);

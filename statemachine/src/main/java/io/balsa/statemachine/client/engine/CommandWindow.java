@@ -142,15 +142,10 @@ final class CommandWindow<T extends CommandWindow.Entrant> {
         return slots.isEmpty() ? last : slots.peek().sequence - 1;
     }
 
-    /** Removes the queued commands, in their order, after the session has ended. */
-    void evictQueued() {
-        upkeep.drain(command -> true, Entrant::evicted);
-        others.drain(command -> true, Entrant::evicted);
-    }
-
     /** Notifies all commands that the session has ended. */
     void end() {
-        evictQueued();
+        upkeep.drain(command -> true, Entrant::evicted);
+        others.drain(command -> true, Entrant::evicted);
         for (Slot slot : List.copyOf(slots)) {
             if (slot.command != null) {
                 slot.command.cutOff();

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does once per client what each watch would otherwise do for itself, so that traffic does not grow with the number of idle watches.
@@ -26,6 +29,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Its state belongs to the {@link Loop}. The public methods may be called from any thread.
  */
 public final class ParkedQueries {
+    private static final Logger LOG = LoggerFactory.getLogger(ParkedQueries.class);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long AVOID_FOLLOWERS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final Backoff BACKOFF = Backoff.ofMillis(50, 1_000);
@@ -41,6 +46,7 @@ public final class ParkedQueries {
     private boolean isBackingOff;
     private int backoffs;
     private long avoidFollowersUntilNanos;
+    private long nextWarningNanos;
     private volatile boolean areServersCurrent;
 
     /** The leader's index at the previous probe. Each healthy server has applied it by now. */
@@ -53,6 +59,7 @@ public final class ParkedQueries {
         this.client = client;
         this.avoidFollowersUntilNanos = engine.runtime().nanoTime();
         this.dueIndexNanos = avoidFollowersUntilNanos;
+        this.nextWarningNanos = avoidFollowersUntilNanos;
     }
 
     /**
@@ -97,6 +104,17 @@ public final class ParkedQueries {
     private void release(int count) {
         for (int released = 0; released < count && !retries.isEmpty(); ) {
             released += retries.remove().complete(null) ? 1 : 0;
+        }
+    }
+
+    /** A query beyond a limit retries until others end, which may be never. Its listener or caller hears nothing of that. */
+    void warnOfLimit(RequestException rejection) {
+        long nowNanos = engine.runtime().nanoTime();
+        if (nowNanos - nextWarningNanos >= 0) {
+            nextWarningNanos = nowNanos + WARNING_INTERVAL_NANOS;
+            LOG.warn(
+                    "watches or waits beyond a limit get no changes, and keep retrying until others are closed: {}",
+                    rejection.getMessage());
         }
     }
 

@@ -11,6 +11,7 @@ import io.balsa.statemachine.client.wire.OlderServerException;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.session.InvalidRequestException;
 import java.time.Duration;
@@ -228,7 +229,7 @@ public final class ParkedQuery {
 
     private void ended(Optional<ClientResponse.Answer> response, Throwable failure) {
         if (failure != null) {
-            failed(Failures.ofRead(what, failure));
+            failed(Failures.ofRead(what, failure), Failures.isAtLimit(failure));
         } else if (response.isPresent()) {
             answered(response.get());
         } else if (follower == null || hasResponses) {
@@ -251,9 +252,15 @@ public final class ParkedQuery {
         Answer answer;
         try {
             engine.reads().sawParked(response.appliedIndex());
-            answer = parse(response);
-        } catch (RequestException rejected) {
-            failed(rejected);
+            answer = Wire.answer(response.answer(), what);
+        } catch (RequestException unreadable) {
+            failed(unreadable, false);
+            return;
+        }
+        if (answer.hasError()) {
+            failed(
+                    Failures.ofRefusal(what, answer.getError()),
+                    answer.getError().getCode() == Error.Code.LIMIT);
             return;
         }
         if (follower != null && !hasResponses) {
@@ -262,7 +269,7 @@ public final class ParkedQuery {
         result.complete(Optional.of(answer));
     }
 
-    private void failed(RequestException failure) {
+    private void failed(RequestException failure, boolean isAtLimit) {
         if (engine.isClosed()
                 || failure instanceof InvalidRequestException
                 || failure instanceof AccessDeniedException
@@ -270,6 +277,9 @@ public final class ParkedQuery {
             result.completeExceptionally(failure);
         } else {
             LOG.debug("session {}: {}", engine.id(), failure.getMessage());
+            if (isAtLimit) {
+                engine.parked().warnOfLimit(failure);
+            }
             retry();
         }
     }

@@ -113,7 +113,7 @@ public final class Sender {
         return engine.rejectsCalls() ? Optional.of(engine.closed(what)) : Optional.empty();
     }
 
-    /** Waits for a future of commands. These time out by themselves, but only without progress, so this waits as long as loop and timer run. */
+    /** Waits for a future of commands or reads. These time out by themselves, but only without progress, so this waits as long as loop and timer run. */
     public <T> T await(CompletableFuture<T> result, String what) {
         return await(result, what, true);
     }

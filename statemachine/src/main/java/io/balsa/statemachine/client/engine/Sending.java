@@ -18,8 +18,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * One command from its caller to its outcome. It waits for a session, then for a number, and is then sent for as long as its {@link Retry} says. Once
- * sent, it stays in its session, since the cluster recognizes a duplicate only there. Owned by the loop after its construction.
+ * One command from its caller to its outcome. It waits for a session, then for a number, and is then sent for as long as its {@link Retry} says. It
+ * stays in its first session: the cluster recognizes a duplicate only there, and the next one lacks the locks that its caller relied on. Owned by the
+ * loop after its construction.
  */
 // The responses reach this object, which completes the outcome.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -41,8 +42,6 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     private final Executor caller;
 
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    /** Whether it may use no other session than its first. */
-    private final boolean isPinned;
 
     private BooleanSupplier isWanted;
     private boolean needsSession;
@@ -93,7 +92,6 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         this.retry = retry;
         this.capacity = capacity;
         this.session = pinned;
-        this.isPinned = pinned != null;
         this.needsSession = !engine.opensOnDemand() || CommandKinds.needsSession(command);
         this.caller = engine.options().tracing().here();
     }
@@ -119,26 +117,22 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     // ---- until it has a number -------------------------------------------------------------------------------------
 
     private void route() {
-        ClusterSession wanted = isPinned ? session : engine.sessions().present();
+        ClusterSession wanted = session != null ? session : engine.sessions().present();
         if (!wanted.isOver()) {
             session = wanted;
             wanted.window().add(this);
-        } else if (isPinned) {
+        } else if (session != null) {
             fail(session.notApplied(operation.what()));
         } else if (engine.hasEnded()) {
             fail(engine.closed(operation.what()));
         } else if (needsSession) {
-            // The loop may not have handled the loss yet, and earlier commands must stay ahead.
-            wanted.window().evictQueued();
             awaitSession();
         } else {
-            session = null;
             engine.commands().withoutSession().add(this);
         }
     }
 
     private void awaitSession() {
-        session = null;
         pause(restNanos(nanoTime()), this::givenUp);
         engine.sessions().whenOpen(this);
     }
@@ -165,6 +159,11 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     @Override
     public void opened(ClusterSession open) {
         endPause();
+        if (CallQueue.isTooLate(restNanos(nanoTime()), timeoutNanos())) {
+            fail(new NotAppliedException(operation.what() + " was not sent: session " + open.id()
+                    + " opened only at the end of the request timeout; it is safe to try again"));
+            return;
+        }
         // What it names may have changed with the session, such as the index of a registration.
         operation.fill().accept(command.clear());
         session = open;
@@ -211,11 +210,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
 
     @Override
     void evicted() {
-        if (isPinned || engine.hasEnded()) {
-            route();
-        } else {
-            awaitSession();
-        }
+        fail(session == null ? engine.closed(operation.what()) : session.notApplied(operation.what()));
     }
 
     // ---- in flight -------------------------------------------------------------------------------------------------

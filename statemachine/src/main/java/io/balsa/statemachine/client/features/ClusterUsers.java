@@ -8,7 +8,6 @@ import io.balsa.statemachine.access.Secrets;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
-import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.AccessChanged;
 import io.balsa.statemachine.proto.AccessList;
@@ -36,19 +35,19 @@ public final class ClusterUsers implements Users {
     @Override
     public All list() {
         String what = "list users";
-        return Failures.await(
-                engine.read(
-                                ReadConsistency.LINEARIZABLE,
-                                query -> query.setListAccess(ListAccess.getDefaultInstance()),
-                                what)
-                        .thenApply(answer -> {
-                            if (!answer.hasAccessList()) {
-                                throw Wire.unexpected(what, answer.getAnswerCase());
-                            }
-                            return all(answer.getAccessList());
-                        }),
-                engine.options().requestTimeout(),
-                what);
+        return engine.commands()
+                .await(
+                        engine.read(
+                                        ReadConsistency.LINEARIZABLE,
+                                        query -> query.setListAccess(ListAccess.getDefaultInstance()),
+                                        what)
+                                .thenApply(answer -> {
+                                    if (!answer.hasAccessList()) {
+                                        throw Wire.unexpected(what, answer.getAnswerCase());
+                                    }
+                                    return all(answer.getAccessList());
+                                }),
+                        what);
     }
 
     private static All all(AccessList list) {

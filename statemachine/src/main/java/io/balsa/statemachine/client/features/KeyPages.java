@@ -75,7 +75,7 @@ public final class KeyPages {
     List<KeyInfo> await() {
         boolean isThrough = false;
         while (!isThrough) {
-            isThrough = Failures.await(next(), engine.options().requestTimeout(), what());
+            isThrough = engine.commands().await(next(), what());
         }
         return keys;
     }

@@ -4,7 +4,6 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.parked.BarrierArrival;
 import io.balsa.statemachine.client.parked.ClusterWait;
-import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.ArriveAtBarrier;
@@ -52,7 +51,7 @@ public final class SessionBarriers implements Barriers {
 
     @Override
     public BarrierInfo show(String name) {
-        return Failures.await(info(name), engine.options().requestTimeout(), showing(name));
+        return engine.commands().await(info(name), showing(name));
     }
 
     @Override

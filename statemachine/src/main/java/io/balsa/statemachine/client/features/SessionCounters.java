@@ -6,7 +6,6 @@ import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
 import io.balsa.statemachine.client.parked.ClusterWait;
 import io.balsa.statemachine.client.parked.CounterWait;
-import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.AddToCounter;
 import io.balsa.statemachine.proto.CompareAndSetCounter;
@@ -38,7 +37,7 @@ public final class SessionCounters implements Counters {
 
     @Override
     public CounterValue get(String name, ReadConsistency consistency) {
-        return Failures.await(read(name, consistency), engine.options().requestTimeout(), reading(name));
+        return engine.commands().await(read(name, consistency), reading(name));
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class SessionKeyValues implements KeyValues {
 
     @Override
     public Optional<KeyValue> get(String key, ReadConsistency consistency) {
-        return Failures.await(read(key, consistency), engine.options().requestTimeout(), "get '" + key + "'");
+        return engine.commands().await(read(key, consistency), "get '" + key + "'");
     }
 
     @Override
@@ -61,10 +61,7 @@ public final class SessionKeyValues implements KeyValues {
 
     @Override
     public Optional<KeyValue> getAt(String key, long revision) {
-        return Failures.await(
-                read(key, revision, ReadConsistency.LINEARIZABLE),
-                engine.options().requestTimeout(),
-                "get '" + key + "'");
+        return engine.commands().await(read(key, revision, ReadConsistency.LINEARIZABLE), "get '" + key + "'");
     }
 
     @Override
@@ -107,10 +104,7 @@ public final class SessionKeyValues implements KeyValues {
 
     @Override
     public KeyPage page(KeyRange range) {
-        return Failures.await(
-                KeyPages.page(engine, range, ReadConsistency.LINEARIZABLE),
-                engine.options().requestTimeout(),
-                "list " + range);
+        return engine.commands().await(KeyPages.page(engine, range, ReadConsistency.LINEARIZABLE), "list " + range);
     }
 
     @Override

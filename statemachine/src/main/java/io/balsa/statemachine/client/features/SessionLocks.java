@@ -9,7 +9,6 @@ import io.balsa.statemachine.client.engine.Outcome;
 import io.balsa.statemachine.client.parked.ClusterWait;
 import io.balsa.statemachine.client.parked.LockAcquisition;
 import io.balsa.statemachine.client.parked.LockWatchLoop;
-import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.LockWire;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
@@ -133,7 +132,7 @@ public final class SessionLocks implements Locks {
 
     @Override
     public LockInfo show(String name) {
-        return Failures.await(info(name), engine.options().requestTimeout(), "show lock '" + name + "'");
+        return engine.commands().await(info(name), "show lock '" + name + "'");
     }
 
     @Override
@@ -166,8 +165,7 @@ public final class SessionLocks implements Locks {
         String what = whatList(prefix);
         boolean more = most > 0;
         while (more) {
-            LockList page = Failures.await(
-                    page(prefix, lastName(locks)), engine.options().requestTimeout(), what);
+            LockList page = engine.commands().await(page(prefix, lastName(locks)), what);
             more = add(page, locks, what) && locks.size() < most;
         }
         return locks.size() > most ? locks.subList(0, most) : locks;

@@ -52,10 +52,6 @@ public final class SessionServices implements Services {
         return engine.deliver(begin(LastingRegistrations.operation(instance), instance));
     }
 
-    private Duration timeout() {
-        return engine.options().requestTimeout();
-    }
-
     private CompletableFuture<Long> begin(Operation operation, ServiceInstance instance) {
         return engine.call(() -> follow(
                 registrations.begin(instance),
@@ -203,7 +199,7 @@ public final class SessionServices implements Services {
 
     @Override
     public ServiceList discover(String name, ReadConsistency consistency) {
-        return Failures.await(list(engine, name, consistency), timeout(), whatDiscover(name));
+        return engine.commands().await(list(engine, name, consistency), whatDiscover(name));
     }
 
     @Override

@@ -30,6 +30,9 @@ public final class Failures {
     /** The same in a cluster with users, where only administrators may send what a server does not know. */
     private static final String QUERY_WITHOUT_A_RIGHT = "'unknown query'";
 
+    /** How the Raft client reports its own limit, which has no exception class. */
+    private static final String TOO_MANY_CALLS = "too many calls";
+
     private Failures() {}
 
     private static RequestException olderServer(String what) {
@@ -53,6 +56,11 @@ public final class Failures {
     /** Whether a command failed although the cluster answers. */
     public static boolean isAnswered(Throwable failure) {
         return isRefusal(failure) || unwrap(failure) instanceof BusyException;
+    }
+
+    /** Whether a call failed because the Raft client or a server has too many others. */
+    public static boolean isAtLimit(Throwable failure) {
+        return unwrap(failure) instanceof BusyException || reason(failure).startsWith(TOO_MANY_CALLS);
     }
 
     /** The failure of a command, with its name. */

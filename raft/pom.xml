@@ -134,6 +134,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- No code reads these names by reflection, and they take 2 % of the jar. The debug information has them too. -->
+          <parameters>false</parameters>
           <!-- To the compiler, a module hides the same packages of the class path: those of the newer Protobuf that applications get. -->
           <compilerArgs combine.children="append">
             <arg>--module-path</arg>

@@ -19,6 +19,15 @@ class JarsIT {
     private static final int MAX_JARS = 12;
     private static final long MAX_BYTES = 9_700_000;
 
+    /** Only their own module uses them. */
+    private static final Set<String> INTERNAL_PACKAGES = Set.of(
+            "io.balsa.statemachine.client",
+            "io.balsa.statemachine.client.engine",
+            "io.balsa.statemachine.client.features",
+            "io.balsa.statemachine.client.parked",
+            "io.balsa.statemachine.client.wire",
+            "io.balsa.statemachine.operation");
+
     @Test
     void theyAreFewAndSmall() throws IOException {
         List<Path> jars = Libraries.OWN.jars();
@@ -32,7 +41,7 @@ class JarsIT {
 
     /** A package that is missing in {@code src/main/module/module-info.java} can't be used from a module. */
     @Test
-    void balsasModulesExportAllTheirPackages() throws IOException {
+    void balsasModulesExportAllButTheirInternalPackages() throws IOException {
         Set<String> names = new TreeSet<>();
         for (Path jar : Libraries.OWN.jars()) {
             if (jar.getFileName().toString().startsWith("balsa-")) {
@@ -43,7 +52,7 @@ class JarsIT {
                 module.exports().forEach(exported -> hidden.remove(exported.source()));
                 assertThat(hidden)
                         .as("packages that %s exports to no other module", module.name())
-                        .isEmpty();
+                        .isEqualTo(module.name().equals("io.balsa.statemachine") ? INTERNAL_PACKAGES : Set.of());
             }
         }
         assertThat(names)

@@ -98,8 +98,7 @@ final class PeerGate {
                     host,
                     HelloReply.Verdict.DUPLICATE_NODE,
                     Arrays.equals(bootId, self.bootId())
-                            ? "node " + peer
-                                    + " connected to itself: a peer is configured with the address of this node"
+                            ? whyConnectedToItself(hello)
                             : "this server is itself node " + peer);
         }
         if (!hello.getWantedNodeId().isEmpty()
@@ -130,6 +129,14 @@ final class PeerGate {
                     peer.value(), objection.get().verdict(), objection.get().text());
         }
         return welcome(peer, hello, channel, bootId, reply, present);
+    }
+
+    private String whyConnectedToItself(Hello hello) {
+        NodeId node = self.nodeId();
+        return node.isOnNewDisk() && hasName(hello.getWantedNodeId(), node)
+                ? "node " + node + " tried to reach its own former instance, which stays a member until"
+                        + " 'balsa member restore' has finished; nothing is misconfigured"
+                : "node " + node + " connected to itself: a peer is configured with the address of this node";
     }
 
     private String whyWrong(Hello hello) {

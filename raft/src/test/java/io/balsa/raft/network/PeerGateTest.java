@@ -64,14 +64,18 @@ class PeerGateTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private final KnownPeers knownPeers = KnownPeers.inMemory();
-    private final PeerGate gate = new PeerGate(
-            self,
-            ProtocolVersions.CURRENT,
-            new Introductions(self, knownPeers, new Member()),
-            hello -> new FakeSession(nanos.get()),
-            10_000,
-            ALIVE_NANOS,
-            nanos::get);
+    private final PeerGate gate = gateOf(self);
+
+    private PeerGate gateOf(NodeIdentity node) {
+        return new PeerGate(
+                node,
+                ProtocolVersions.CURRENT,
+                new Introductions(node, knownPeers, new Member()),
+                hello -> new FakeSession(nanos.get()),
+                10_000,
+                ALIVE_NANOS,
+                nanos::get);
+    }
 
     @AfterEach
     void end() {
@@ -164,6 +168,22 @@ class PeerGateTest {
                 .isEqualTo(Verdict.DUPLICATE_NODE);
         assertThat(decide(RawConnection.peerHello("test", "a", self.storeId(), self.bootId()), channel()))
                 .isEqualTo(Verdict.DUPLICATE_NODE);
+    }
+
+    @Test
+    void aRestoredNodeDoesNotBlameItsConfigurationForReachingItself() {
+        NodeId id = NodeId.of("a").onNewDisk("0123456789abcdef").orElseThrow();
+        NodeIdentity restored = NodeIdentity.ofThisRun("test", id, STORE, "");
+        Hello.Builder own = RawConnection.peerHello("test", id.value(), STORE, restored.bootId());
+        PeerGate itsGate = gateOf(restored);
+        assertThat(itsGate.decide(own.setWantedNodeId("a").build(), channel())
+                        .reply()
+                        .getReason())
+                .contains("its own former instance");
+        assertThat(itsGate.decide(own.setWantedNodeId("b").build(), channel())
+                        .reply()
+                        .getReason())
+                .contains("a peer is configured with the address of this node");
     }
 
     @Test

@@ -174,7 +174,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
                                 .thenApply(names -> names.stream().sorted().toList()));
     }
 
-    /** A watch waits for a missing permission, and would look like an outage. So a single read comes first, which is denied at once. */
+    /** Many users may not read all services, and health checks ask anyway. A single read comes first, so that no watch waits in vain. */
     private CompletableFuture<InstanceList> allServices() {
         ServiceSelection all = ServiceSelection.all();
         return copies.knows(all)
@@ -184,7 +184,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
 
     private CompletableFuture<InstanceList> awaitFirst(ServiceSelection selection) {
         ServiceCopy copy = copies.get(selection);
-        CompletableFuture<InstanceList> answer = copy.first().thenApply(listed -> copy.current());
+        CompletableFuture<InstanceList> answer = copy.readable().thenApply(listed -> copy.current());
         if (answer.isDone()) {
             return answer;
         }

@@ -53,6 +53,7 @@ public interface ServiceDiscovery extends AutoCloseable {
      * for the registry. While the registry can't be reached, the copy still answers; {@link InstanceList#age} returns its age.
      *
      * @throws RequestException if no list is known yet and the registry can't be reached
+     * @throws io.balsa.raft.client.AccessDeniedException if no list is known yet and the user of a Balsa cluster may not read the service
      */
     InstanceList discover(String service);
 

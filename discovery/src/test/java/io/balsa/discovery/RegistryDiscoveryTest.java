@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.discovery.ServiceUpdate.Listed;
 import io.balsa.discovery.ServiceUpdate.Reason;
+import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
@@ -83,6 +84,21 @@ class RegistryDiscoveryTest {
                 .isInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("'orders'")
                 .hasMessageContaining("connection refused");
+    }
+
+    @Test
+    void namesAMissingPermissionAndWorksOnceItIsGranted() {
+        FakeRegistry patient = new FakeRegistry(null, Duration.ofSeconds(30));
+        patient.fail(new AccessDeniedException("user 'shop' may not discover 'orders'"));
+        try (ServiceDiscovery denied = RegistryDiscovery.over(patient, DiscoveryOptions.defaults())) {
+            assertThatThrownBy(() -> denied.discover("orders"))
+                    .isInstanceOf(AccessDeniedException.class)
+                    .hasMessageContaining("may not discover 'orders'");
+            patient.fail(null);
+            patient.put(instance);
+            patient.relist();
+            assertThat(denied.discover("orders").instances()).containsExactly(instance);
+        }
     }
 
     @Test

@@ -178,7 +178,7 @@ class LoadBalancingTest {
 
     @Test
     @Tag("slow")
-    void aUserOfOneServiceIsDeniedTheNamesAtOnce() {
+    void aUserOfOneServiceIsDeniedTheOthersAtOnce() {
         SessionOptions.Builder patient = SessionOptions.builder().requestTimeout(Duration.ofMinutes(1));
         try (CoordinationNode node = OneNode.start();
                 StateClient admin = node.withoutSession(patient.build())) {
@@ -192,6 +192,9 @@ class LoadBalancingTest {
                     ServiceDiscovery discovery = NativeDiscovery.on(session)) {
                 discovery.register(instance("a"));
                 assertThatThrownBy(discovery::serviceNames).isInstanceOf(AccessDeniedException.class);
+                assertThatThrownBy(() -> discovery.discover("payroll"))
+                        .isInstanceOf(AccessDeniedException.class)
+                        .hasMessageContaining("payroll");
                 DiscoveryClient client = new BalsaDiscoveryClient(discovery, 1);
                 assertThat(client.getServices()).isEmpty();
                 assertThat(client.getInstances(service)).hasSize(1);

@@ -401,7 +401,7 @@ public final class RaftClient implements AutoCloseable {
         };
         private Optional<String> preferred = Optional.empty();
         private String name = "client";
-        private Executor executor = new CompletableFuture<Void>().defaultExecutor();
+        private Executor executor = ApplicationThreads.shared();
         private Duration attemptTimeout = Duration.ofSeconds(2);
         private Duration firstPause = Duration.ofMillis(10);
         private Duration longestPause = Duration.ofMillis(250);
@@ -456,7 +456,7 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** Completes the futures. Default: the executor of {@link CompletableFuture}'s async methods. */
+        /** Completes the futures. Default: {@link ApplicationThreads#shared}. */
         public Builder executor(Executor value) {
             executor = Objects.requireNonNull(value, "executor");
             return this;

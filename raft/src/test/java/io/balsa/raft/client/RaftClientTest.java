@@ -150,6 +150,19 @@ class RaftClientTest {
         assertThat(call).isCompleted();
     }
 
+    /** The JDK's default executor may be blocked by the application, and starts a thread for each task on two cores. */
+    @Test
+    void futuresCompleteOnBalsasOwnThreadsByDefault() {
+        RaftClient client = open(RaftClient.builder()
+                .addresses(List.of("a"))
+                .connector(this::server)
+                .timer(timer));
+        CompletableFuture<String> thread = client.propose(COMMAND, Duration.ofMinutes(1), false)
+                .handle((applied, failure) -> Thread.currentThread().getName());
+        client.close();
+        assertThat(thread.join()).startsWith("balsa-application");
+    }
+
     @Test
     @Tag("case-66")
     void hintsLeadToALimitedNumberOfConnections() {

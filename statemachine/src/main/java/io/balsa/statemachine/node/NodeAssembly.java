@@ -7,6 +7,7 @@ import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
@@ -107,6 +108,7 @@ final class NodeAssembly {
         RaftNode node = parts.start(builder -> builder.transport(description.transport.apply(transport))
                 .stateMachine(stateMachine)
                 .onRoleChange(description.roleListener)
+                .executor(ApplicationThreads.shared())
                 .daemon(description.daemon)
                 .clientAddress(clientAddress)
                 .memory(memory)

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,19 @@ class NodeAssemblyTest {
         assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
                 .noneMatch(name -> name.contains("leaky"));
+    }
+
+    /** An application that has blocked the common pool must still learn that its node has stopped. */
+    @Test
+    void aNodeReportsItsEndOnBalsasOwnThreads() {
+        CompletableFuture<String> thread;
+        try (CoordinationNode node = CoordinationNode.builder("n1")
+                .member("n1", "127.0.0.1:" + LocalPorts.free())
+                .inMemory()
+                .start()) {
+            thread = node.halted().thenApply(stopped -> Thread.currentThread().getName());
+        }
+        assertThat(thread.join()).startsWith("balsa-application");
     }
 
     /** The file {@code lock} was deleted. The message of the second start must not lead an operator to delete healthy data. */

@@ -1,10 +1,7 @@
 package io.balsa.discovery;
 
 import io.balsa.discovery.backend.RegistryBackend;
-import io.balsa.raft.client.AccessDeniedException;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.ThreadTimer;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.Map;
@@ -18,9 +15,6 @@ import java.util.concurrent.TimeUnit;
 final class ServiceCopies {
     /** How long the registry has to answer before a saved list is used instead. */
     private static final long SAVED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** How long a new watch may be silent before a read checks for a missing permission. */
-    private static final long PROBE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private record Kept(ServiceCopy copy, Registration watch) {}
 
@@ -75,23 +69,8 @@ final class ServiceCopies {
         if (selection.kind() == ServiceSelection.Kind.SERVICE) {
             services.put(selection.text(), copy);
         }
-        earlier.ifPresentOrElse(
-                list -> timer.schedule(SAVED_AFTER_NANOS, () -> copy.adopt(list)),
-                () -> timer.schedule(PROBE_AFTER_NANOS, () -> probe(copy)));
+        earlier.ifPresent(list -> timer.schedule(SAVED_AFTER_NANOS, () -> copy.adopt(list)));
         return copy;
-    }
-
-    /** A watch waits for a missing permission, which looks like an outage. A read is denied at once. */
-    private void probe(ServiceCopy copy) {
-        if (copy.first().isDone() || copy.isClosed()) {
-            return;
-        }
-        var unused = Futures.begin(() -> backend.list(copy.selection(), ReadConsistency.SESSION))
-                .whenComplete((list, failure) -> {
-                    if (failure != null && Futures.unwrap(failure) instanceof AccessDeniedException denied) {
-                        copy.denied(denied);
-                    }
-                });
     }
 
     private void sweepLater() {

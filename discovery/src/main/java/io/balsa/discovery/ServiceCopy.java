@@ -5,7 +5,6 @@ import io.balsa.discovery.ServiceUpdate.Kind;
 import io.balsa.discovery.ServiceUpdate.Listed;
 import io.balsa.discovery.ServiceUpdate.Reason;
 import io.balsa.discovery.backend.RegistryListener;
-import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -39,8 +38,6 @@ final class ServiceCopy implements RegistryListener {
     private final SavedLists saved;
     /** Completed with the first list; exceptionally if the registry refuses the watch. */
     private final CompletableFuture<Void> first = new CompletableFuture<>();
-    /** Like {@link #first}, but also fails for a missing permission, which the watch waits for. */
-    private final CompletableFuture<Void> firstOrDenial = first.copy();
 
     // Guarded by this.
     private TreeMap<Key, ServiceInstance> instances = new TreeMap<>();
@@ -70,15 +67,6 @@ final class ServiceCopy implements RegistryListener {
 
     CompletableFuture<Void> first() {
         return first;
-    }
-
-    /** What a lookup waits for. It fails while a permission is missing, and succeeds once the watch has delivered a list. */
-    CompletableFuture<Void> readable() {
-        return first.isDone() ? first : firstOrDenial;
-    }
-
-    void denied(AccessDeniedException cause) {
-        firstOrDenial.completeExceptionally(cause);
     }
 
     /** The newest known list. Call it only after {@link #first} has completed. */

@@ -135,7 +135,7 @@ final class PeerGate {
         NodeId node = self.nodeId();
         return node.isOnNewDisk() && hasName(hello.getWantedNodeId(), node)
                 ? "node " + node + " tried to reach its own former instance, which stays a member until"
-                        + " 'balsa member restore' has finished; nothing is misconfigured"
+                        + " this node has rejoined; the addresses are correct"
                 : "node " + node + " connected to itself: a peer is configured with the address of this node";
     }
 

@@ -37,6 +37,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
     private final Registrations registrations;
     private final SavedLists saved;
     private final ServiceCopies copies;
+    private final PermissionProbes permissions;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private RegistryDiscovery(RegistryBackend backend, DiscoveryOptions options) {
@@ -47,6 +48,7 @@ public final class RegistryDiscovery implements ServiceDiscovery {
         registrations = new Registrations(backend, timer);
         saved = SavedLists.open(options.savedLists(), timer, threads);
         copies = new ServiceCopies(backend, timer, options, saved);
+        permissions = new PermissionProbes(backend, timer);
     }
 
     /** Opens service discovery over a registry, which is closed with it. */
@@ -184,9 +186,12 @@ public final class RegistryDiscovery implements ServiceDiscovery {
 
     private CompletableFuture<InstanceList> awaitFirst(ServiceSelection selection) {
         ServiceCopy copy = copies.get(selection);
-        CompletableFuture<InstanceList> answer = copy.readable().thenApply(listed -> copy.current());
+        CompletableFuture<InstanceList> answer = copy.first().thenApply(listed -> copy.current());
         if (answer.isDone()) {
             return answer;
+        }
+        if (!copies.knows(selection)) {
+            permissions.check(selection, answer);
         }
         timer.schedule(
                 backend.requestTimeout().toNanos(),

@@ -87,17 +87,25 @@ class RegistryDiscoveryTest {
     }
 
     @Test
-    void namesAMissingPermissionAndWorksOnceItIsGranted() {
+    void eachLookupChecksForAMissingPermission() {
         FakeRegistry patient = new FakeRegistry(null, Duration.ofSeconds(30));
-        patient.fail(new AccessDeniedException("user 'shop' may not discover 'orders'"));
-        try (ServiceDiscovery denied = RegistryDiscovery.over(patient, DiscoveryOptions.defaults())) {
-            assertThatThrownBy(() -> denied.discover("orders"))
+        patient.put(instance);
+        patient.fail(new NotAppliedException("connection refused"));
+        try (ServiceDiscovery shop = RegistryDiscovery.over(patient, DiscoveryOptions.defaults())) {
+            CompletableFuture<InstanceList> duringOutage = shop.discoverAsync("orders");
+            await().until(() -> patient.requests().size() == 1);
+
+            patient.fail(new AccessDeniedException("user 'shop' may not discover 'orders'"));
+            assertThatThrownBy(() -> shop.discover("orders"))
                     .isInstanceOf(AccessDeniedException.class)
                     .hasMessageContaining("may not discover 'orders'");
+
             patient.fail(null);
-            patient.put(instance);
+            CompletableFuture<InstanceList> afterGrant = shop.discoverAsync("orders");
+            await().until(() -> patient.requests().size() == 3);
             patient.relist();
-            assertThat(denied.discover("orders").instances()).containsExactly(instance);
+            assertThat(afterGrant.join().instances()).containsExactly(instance);
+            assertThat(duringOutage.join().instances()).containsExactly(instance);
         }
     }
 

@@ -2,7 +2,6 @@ package io.balsa.bench.discovery;
 
 import io.balsa.bench.ClosedLoop;
 import io.balsa.bench.Window;
-import io.balsa.bench.lock.Backend;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.ServiceDiscovery;
@@ -53,11 +52,9 @@ public class DiscoverBenchmark extends RegistryBenchmark {
     }
 
     private ReadConsistency consistency() {
-        if (request != Request.STRONG || !client.supports(Capability.STRONG_READS)) {
-            return ReadConsistency.SESSION;
-        }
-        // At ZooKeeper that is a sync and a read, which its users take for strong.
-        return backend == Backend.ZOOKEEPER ? ReadConsistency.LEASE : ReadConsistency.LINEARIZABLE;
+        return request == Request.STRONG && client.supports(Capability.STRONG_READS)
+                ? ReadConsistency.LINEARIZABLE
+                : ReadConsistency.SESSION;
     }
 
     @Benchmark

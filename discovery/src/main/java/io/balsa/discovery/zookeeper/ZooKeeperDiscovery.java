@@ -17,9 +17,8 @@ import org.apache.curator.framework.CuratorFramework;
  * the node is deleted with the next connection. A watch continues after reconnects and changes of leader, and reports each
  * difference.
  *
- * <p>A {@code LINEARIZABLE} read first commits an empty transaction, which takes a majority of the servers. A {@code LEASE} read
- * does ZooKeeper's {@code sync} instead, which costs less. It may miss the newest changes while a leader is being replaced that
- * does not know of it yet.
+ * <p>A {@code LINEARIZABLE} read first commits an empty transaction, which takes a majority of the servers. So does a
+ * {@code LEASE} read, because ZooKeeper has no lease reads, and a read after its {@code sync} can be stale.
  *
  * <p>Not guaranteed: a watch may not report each single change. Of several changes in quick succession, or during a lost
  * connection, it reports the last one. The instances of a dead process are removed after the session timeout.

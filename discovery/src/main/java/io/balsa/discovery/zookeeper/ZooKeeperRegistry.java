@@ -226,8 +226,7 @@ final class ZooKeeperRegistry extends DescribedRegistry {
 
     private CompletableFuture<Void> upToDate(ZooKeeper session, ReadConsistency consistency) {
         return switch (consistency) {
-            case LINEARIZABLE -> Requests.confirm(session, paths.base());
-            case LEASE -> Requests.sync(session, paths.base());
+            case LINEARIZABLE, LEASE -> Requests.confirm(session, paths.base());
             case SESSION, LOCAL -> CompletableFuture.completedFuture(null);
         };
     }

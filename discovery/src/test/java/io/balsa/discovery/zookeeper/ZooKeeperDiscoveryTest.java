@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -47,9 +48,11 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ZKConfig;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -138,7 +141,7 @@ class ZooKeeperDiscoveryTest {
 
     /** Lets the server of Curator's client learn what other clients have changed. */
     private void catchUp() throws Exception {
-        Requests.sync(curator.getZookeeperClient().getZooKeeper(), "/").join();
+        Requests.confirm(curator.getZookeeperClient().getZooKeeper(), "/").join();
     }
 
     private Stat stat() throws Exception {
@@ -487,6 +490,34 @@ class ZooKeeperDiscoveryTest {
         curator.delete().forPath("/services/" + service);
         indices.add(balsa.discover(service, ReadConsistency.LINEARIZABLE).index());
         assertThat(indices).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void strongReadsShowWhatAFollowerAcknowledgedBeforeTheLeaderAppliedIt() throws Exception {
+        ServiceDiscovery atFollower = balsa(client(ensemble.followerAddress()), OPTIONS);
+        ServiceDiscovery atLeader = balsa(client(ensemble.leaderAddress()), OPTIONS);
+        assertThat(atLeader.discover(service, ReadConsistency.LEASE).instances())
+                .isEmpty();
+        closing(ensemble.makeLeaderLag());
+
+        atFollower.register(instance);
+        assertThat(atLeader.discover(service, ReadConsistency.LEASE).instances())
+                .containsExactly(instance);
+        atFollower.deregister(service, "i1");
+        assertThat(atLeader.discover(service, ReadConsistency.LINEARIZABLE).instances())
+                .isEmpty();
+    }
+
+    @Test
+    void strongReadsNeedNoPermissionToReadTheBasePath() throws Exception {
+        String base = "/" + service;
+        ACL createOnly = new ACL(ZooDefs.Perms.CREATE, ZooDefs.Ids.ANYONE_ID_UNSAFE);
+        curator.create().withACL(Collections.singletonList(createOnly)).forPath(base);
+        ServiceDiscovery balsa = balsa(curator, OPTIONS.withBasePath(base));
+        balsa.register(instance);
+        assertThat(balsa.discover(service, ReadConsistency.LEASE).instances()).containsExactly(instance);
+        assertThat(balsa.discover(service, ReadConsistency.LINEARIZABLE).instances())
+                .containsExactly(instance);
     }
 
     /** Servers before 3.6 have no persistent watches. */

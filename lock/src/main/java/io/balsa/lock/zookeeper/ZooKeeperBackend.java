@@ -218,9 +218,9 @@ final class ZooKeeperBackend implements LockBackend {
                 .thenApply(queue -> !queue.isEmpty());
     }
 
-    /** The present queue of a lock. The answering server first catches up with its leader. */
+    /** The present queue of a lock, with every change that any server has acknowledged. */
     private static CompletableFuture<List<QueueEntry>> queue(ZooKeeper handle, String container) {
-        return Requests.sync(handle, container)
+        return Requests.confirm(handle, container)
                 .thenCombine(
                         Requests.ifThere(Requests.children(handle, container, null)),
                         (done, found) -> QueueEntry.queue(

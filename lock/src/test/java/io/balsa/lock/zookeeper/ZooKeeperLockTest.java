@@ -138,7 +138,7 @@ class ZooKeeperLockTest {
 
     /** The queue with all that other clients have changed, which the client's server may not know yet. */
     private List<String> nodes(Client client) throws Exception {
-        Requests.sync(client.handle(), "/").join();
+        Requests.confirm(client.handle(), "/").join();
         return QueueEntry.queue(client.curator().getChildren().forPath("/balsa/locks/" + key)).stream()
                 .map(entry -> "/balsa/locks/" + key + "/" + entry.name())
                 .toList();
@@ -419,6 +419,19 @@ class ZooKeeperLockTest {
         assertThat(description.waiters())
                 .extracting(LockDescription.Waiter::owner)
                 .containsExactly("the second", ZooKeeperLockOptions.defaults().owner());
+    }
+
+    @Test
+    void showsWhatAFollowerAcknowledgedBeforeTheLeaderAppliedIt() throws Exception {
+        DistributedLock atFollower = open(ensemble.followerAddress()).locks();
+        DistributedLock atLeader = open(ensemble.leaderAddress()).locks();
+        assertThat(atLeader.isLocked(key)).isFalse();
+        closing(ensemble.makeLeaderLag());
+
+        LockLease held = atFollower.acquire(key, LONG);
+        assertThat(atLeader.isLocked(key)).isTrue();
+        assertThat(held.release()).isTrue();
+        assertThat(atLeader.describe(key).holders()).isEmpty();
     }
 
     @Test

@@ -169,16 +169,17 @@ public final class Requests {
         return answer;
     }
 
-    /** Later reads show all earlier commits of the leader. That may be a former leader, which does not know its successor yet. */
-    public static CompletableFuture<Void> sync(ZooKeeper session, String path) {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
-        session.sync(path, (code, asked, context) -> complete(answer, code, asked, () -> null), null);
-        return answer;
-    }
-
-    /** Commits an empty transaction, which needs a majority. Later reads show all earlier commits, whichever server leads. */
+    /**
+     * Commits an empty transaction, which needs a majority. Later reads show all earlier commits, whichever server answers them.
+     *
+     * <p>ZooKeeper's {@code sync} does not ensure that. A leader answers it at once, even if it was deposed, or has not yet applied
+     * a commit that a follower has already acknowledged to its client.
+     */
     public static CompletableFuture<Void> confirm(ZooKeeper session, String path) {
-        // A missing node is confirmed by a majority too.
-        return ifThere(transact(session, path, Op.check(path, -1))).thenApply(done -> null);
+        // A check that fails is committed too.
+        return transact(session, path, Op.check(path, -1))
+                .exceptionallyCompose(failure -> Failures.isMissing(failure) || Failures.code(failure) == Code.NOAUTH
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
     }
 }

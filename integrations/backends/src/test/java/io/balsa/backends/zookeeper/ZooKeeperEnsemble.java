@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
@@ -79,6 +80,20 @@ public final class ZooKeeperEnsemble implements AutoCloseable {
     /** Where clients find them all. */
     public String address() {
         return ports().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    public String leaderAddress() {
+        return "127.0.0.1:" + ports().get(leader());
+    }
+
+    public String followerAddress() {
+        return "127.0.0.1:" + ports().get((leader() + 1) % SERVERS);
+    }
+
+    /** Until the result is closed, the leader's state lags behind its followers' unless one of its own clients writes. */
+    public AutoCloseable makeLeaderLag() throws ReflectiveOperationException {
+        return new LaggingLeader(
+                (LeaderZooKeeperServer) servers.get(leader()).orElseThrow().active());
     }
 
     /** Starts those that do not run, and returns when all serve. */

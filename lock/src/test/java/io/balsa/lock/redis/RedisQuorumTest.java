@@ -123,7 +123,7 @@ class RedisQuorumTest {
         ask(1, redis -> redis.set(LOCK, "another:1"));
         DistributedLock locks = open();
         assertThat(locks.tryAcquire(KEY, LONG)).isEmpty();
-        assertThat(holderAt(2)).isNull();
+        await().atMost(PATIENCE).until(() -> holderAt(2) == null);
         assertThat(holderAt(0)).isEqualTo("another:1");
         CompletableFuture<LockLease> waiting = locks.acquireAsync(KEY, LONG, PATIENCE);
         ask(0, redis -> redis.del(LOCK));

@@ -45,10 +45,14 @@ final class Leftovers {
         repeated.send(
                 deletion,
                 () -> ensemble.connected()
-                        .map(session -> Requests.exists(session, path, null)
-                                .thenCompose(stat -> delete(session, path, stat, deletion)))
+                        .map(session -> stat(session, path).thenCompose(stat -> delete(session, path, stat, deletion)))
                         .orElseGet(() -> CompletableFuture.failedFuture(ensemble.unreachable())),
                 failure -> ensemble.isOpen());
+    }
+
+    /** The node's present state. After a reconnect, the server may not have applied the creation whose answer was lost. */
+    private static CompletableFuture<Optional<Stat>> stat(ZooKeeper session, String path) {
+        return Requests.confirm(session, path).thenCompose(done -> Requests.exists(session, path, null));
     }
 
     /** Cancels a deletion, because the node is wanted again or another request will delete it. Returns whether there was one. */

@@ -253,18 +253,25 @@ class ZooKeeperDiscoveryTest {
     @Test
     @Tag("case-79")
     void aRegistrationThatWasReportedAsFailedLeavesNothingBehind() throws Exception {
-        CuttableLine line = closing(new CuttableLine(ensemble.ports()));
-        ServiceDiscovery balsa = balsa(client(line.address()), OPTIONS.withRequestTimeout(Duration.ofMillis(500)));
+        // A confirmed read at the leader would make it catch up.
+        curator = client(ensemble.followerAddress());
+        CuttableLine toFollower = closing(new CuttableLine(List.of(ensemble.followerPort())));
+        CuttableLine toLeader = closing(new CuttableLine(List.of(ensemble.leaderPort())));
+        toLeader.cut();
+        ServiceDiscovery balsa = balsa(
+                client(toFollower.address() + "," + toLeader.address()),
+                OPTIONS.withRequestTimeout(Duration.ofMillis(500)));
         ServiceInstance other = ServiceInstance.of(service, "i2", "10.0.0.8", 8080);
         await().atMost(PATIENCE).ignoreExceptions().until(() -> {
             balsa.register(other);
             return true;
         });
-        line.loseAnswers();
+        closing(ensemble.makeLeaderLag());
+        toFollower.loseAnswers();
         assertThatThrownBy(() -> balsa.register(instance)).isInstanceOf(OutcomeUnknownException.class);
         await().atMost(PATIENCE).until(() -> stat() != null);
-        line.cut();
-        line.restore();
+        toFollower.cut();
+        toLeader.restore();
         await().atMost(PATIENCE).until(() -> stat() == null);
         awaitList(balsa, service, other);
     }
@@ -509,14 +516,17 @@ class ZooKeeperDiscoveryTest {
     }
 
     @Test
-    void strongReadsNeedNoPermissionToReadTheBasePath() throws Exception {
-        String base = "/" + service;
+    void aStrongReadIsConfirmedWithoutPermissionToReadTheBasePath() throws Exception {
+        ZooKeeperDiscoveryOptions options = OPTIONS.withBasePath("/" + service);
+        CuratorFramework leader = client(ensemble.leaderAddress());
         ACL createOnly = new ACL(ZooDefs.Perms.CREATE, ZooDefs.Ids.ANYONE_ID_UNSAFE);
-        curator.create().withACL(Collections.singletonList(createOnly)).forPath(base);
-        ServiceDiscovery balsa = balsa(curator, OPTIONS.withBasePath(base));
-        balsa.register(instance);
-        assertThat(balsa.discover(service, ReadConsistency.LEASE).instances()).containsExactly(instance);
-        assertThat(balsa.discover(service, ReadConsistency.LINEARIZABLE).instances())
+        leader.create().withACL(Collections.singletonList(createOnly)).forPath(options.basePath());
+        closing(ensemble.makeLeaderLag());
+
+        balsa(client(ensemble.followerAddress()), options).register(instance);
+        assertThat(balsa(leader, options)
+                        .discover(service, ReadConsistency.LEASE)
+                        .instances())
                 .containsExactly(instance);
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.quorum.CommitProcessor;
+import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 
 /**
@@ -13,18 +14,20 @@ import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
  */
 final class LaggingLeader extends CommitProcessor implements AutoCloseable {
     private final LeaderZooKeeperServer server;
+    private final Leader leader;
     private final Field field;
     private final CommitProcessor original;
 
-    /** Guarded by the server's {@code Leader}, whose monitor ZooKeeper holds during each commit. */
+    /** Guarded by {@link #leader}, whose monitor ZooKeeper holds during each commit. */
     private final List<Request> delayed = new ArrayList<>();
 
     LaggingLeader(LeaderZooKeeperServer server) throws ReflectiveOperationException {
         super(null, "lagging", false, server.getZooKeeperServerListener());
         this.server = server;
+        leader = server.getLeader();
         field = LeaderZooKeeperServer.class.getDeclaredField("commitProcessor");
         field.setAccessible(true);
-        synchronized (server.getLeader()) {
+        synchronized (leader) {
             original = (CommitProcessor) field.get(server);
             field.set(server, this);
         }
@@ -46,7 +49,7 @@ final class LaggingLeader extends CommitProcessor implements AutoCloseable {
 
     @Override
     public void close() throws IllegalAccessException {
-        synchronized (server.getLeader()) {
+        synchronized (leader) {
             catchUp();
             field.set(server, original);
         }

@@ -82,12 +82,20 @@ public final class ZooKeeperEnsemble implements AutoCloseable {
         return ports().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
+    public int leaderPort() {
+        return ports().get(leader());
+    }
+
+    public int followerPort() {
+        return ports().get((leader() + 1) % SERVERS);
+    }
+
     public String leaderAddress() {
-        return "127.0.0.1:" + ports().get(leader());
+        return "127.0.0.1:" + leaderPort();
     }
 
     public String followerAddress() {
-        return "127.0.0.1:" + ports().get((leader() + 1) % SERVERS);
+        return "127.0.0.1:" + followerPort();
     }
 
     /** Until the result is closed, the leader's state lags behind its followers' unless one of its own clients writes. */

@@ -27,10 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooKeeper;
@@ -95,8 +92,10 @@ final class ZooKeeperRegistry extends DescribedRegistry {
                     + data.length + " bytes; the limit in ZooKeeper is " + BYTES_LIMIT + "; shorten its metadata");
         }
         boolean wasLeft = leftovers.forget(path);
-        return ensemble.change(what("register", instance.name(), instance.id()), session -> put(session, path, data))
+        InstanceWrite write = new InstanceWrite(path, data, options.acl());
+        return ensemble.change(what("register", instance.name(), instance.id()), write::send)
                 .whenComplete((session, failure) -> {
+                    write.stop();
                     if (failure == null) {
                         registered.put(path, session);
                     } else if (wasLeft
@@ -111,44 +110,6 @@ final class ZooKeeperRegistry extends DescribedRegistry {
 
     private static String what(String verb, String service, String id) {
         return verb + " service '" + service + "/" + id + "'";
-    }
-
-    /** Returns the session that has the node. */
-    private CompletableFuture<Long> put(ZooKeeper session, String path, byte[] data) {
-        return create(session, path, data)
-                .exceptionallyCompose(failure -> switch (Failures.code(failure)) {
-                    case NONODE ->
-                        Requests.createFolder(session, NodePaths.parent(path), options.acl(), CreateMode.CONTAINER)
-                                .thenCompose(done -> create(session, path, data));
-                    case NODEEXISTS -> replace(session, path, data);
-                    default -> CompletableFuture.failedFuture(failure);
-                })
-                .thenApply(done -> session.getSessionId());
-    }
-
-    private CompletableFuture<Void> create(ZooKeeper session, String path, byte[] data) {
-        return Requests.create(session, path, data, options.acl(), CreateMode.EPHEMERAL)
-                .thenApply(node -> null);
-    }
-
-    /**
-     * Replaces an existing node. A node of another session, even an earlier one of this process, would disappear with that
-     * session. So it is deleted and created again in one transaction, without a gap.
-     */
-    private CompletableFuture<Void> replace(ZooKeeper session, String path, byte[] data) {
-        return Requests.exists(session, path, null).thenCompose(stat -> {
-            if (stat.isEmpty()) {
-                return CompletableFuture.failedFuture(new KeeperException.NoNodeException(path));
-            }
-            if (stat.get().getEphemeralOwner() == session.getSessionId()) {
-                return Requests.update(session, path, data);
-            }
-            return Requests.transact(
-                    session,
-                    path,
-                    Op.delete(path, stat.get().getVersion()),
-                    Op.create(path, data, options.acl(), CreateMode.EPHEMERAL));
-        });
     }
 
     /** Sends a request only if the session or the node has changed since the last call. */

@@ -277,6 +277,25 @@ class ZooKeeperDiscoveryTest {
     }
 
     @Test
+    @Tag("case-79")
+    void aRegistrationThatTimedOutDoesNotContinueWhenItsFirstAnswerArrives() throws Exception {
+        CuttableLine line = closing(new CuttableLine(ensemble.ports()));
+        CuratorFramework client = client(line.address());
+        ServiceDiscovery hasty = balsa(client, OPTIONS.withRequestTimeout(Duration.ofMillis(500)));
+        client.blockUntilConnected();
+        line.pause();
+        assertThatThrownBy(() -> hasty.register(instance)).isInstanceOf(RequestException.class);
+        line.restore();
+
+        // This takes as many round trips as the first instance would, in the same session.
+        ServiceDiscovery patient = balsa(client, OPTIONS);
+        ServiceInstance other = ServiceInstance.of(service, "i2", "10.0.0.8", 8080);
+        patient.register(other);
+        assertThat(patient.discover(service, ReadConsistency.LINEARIZABLE).instances())
+                .containsExactly(other);
+    }
+
+    @Test
     @Tag("case-81")
     void aWatchTellsWhatChangedWhileItsConnectionWasCut() throws Exception {
         CuttableLine line = closing(new CuttableLine(ensemble.ports()));

@@ -186,10 +186,11 @@ final class ConsulBackend implements LockBackend {
         if (!Uninterrupted.await(acquiring.end(), options.requestTimeout().toNanos())) {
             LOG.warn("some requests to Consul have no answer at close; locks that they acquire end with their TTL");
         }
-        // Remaining sessions expire at Consul.
-        Uninterrupted.await(cleaner.idle(), options.requestTimeout().toNanos());
+        // Releases in flight hand their sessions to the cleaner. Remaining sessions expire at Consul.
+        Uninterrupted.await(
+                keeping.end().thenCompose(ended -> cleaner.idle()),
+                options.requestTimeout().toNanos());
         timer.close();
-        keeping.shutdown();
         cleaning.shutdown();
         onClose.run();
     }

@@ -9,12 +9,14 @@ import io.balsa.backends.consul.ConsulStub;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
+import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -131,6 +133,29 @@ class ConsulBackendTest {
         get(told);
         assertThat(consul.asked()).containsExactly("read", "create", "lock", "unlock", "destroy");
         assertThatThrownBy(() -> get(acquired)).hasCauseInstanceOf(NotAppliedException.class);
+    }
+
+    @Test
+    void closingWaitsForAReleaseInFlightAndDestroysItsSession() throws Exception {
+        CountDownLatch closing = new CountDownLatch(1);
+        consul.on("unlock", request -> {
+            closing.await();
+            return ConsulStub.locked(7);
+        });
+        Consul client = Consul.builder()
+                .withUrl("http://" + consul.address())
+                .withPing(false)
+                .build();
+        ConsulLockOptions options = ConsulLockOptions.defaults().withRequestTimeout(PATIENCE);
+        ConsulBackend backend = new ConsulBackend(client, Optional.empty(), options, TTL, client::destroy);
+        CompletableFuture<Boolean> released = backend.release(new Holding("x", "session-1", 7, TTL, 0));
+        Thread closer = new Thread(backend::close, "closer");
+        closer.start();
+        await().atMost(PATIENCE).until(() -> closer.getState() == Thread.State.TIMED_WAITING || !closer.isAlive());
+        closing.countDown();
+        closer.join();
+        assertThat(consul.asked()).containsExactly("read", "unlock", "destroy");
+        assertThat(get(released)).isTrue();
     }
 
     @Test

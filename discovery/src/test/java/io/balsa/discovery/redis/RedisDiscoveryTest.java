@@ -50,6 +50,9 @@ class RedisDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final RedisDiscoveryOptions OPTIONS =
             RedisDiscoveryOptions.defaults().withTtl(Duration.ofSeconds(6)).withRequestTimeout(Duration.ofSeconds(20));
+    /** A stall of a third of the TTL counts as an outage, after which a watch delivers a list instead of changes. */
+    private static final RedisDiscoveryOptions NO_OUTAGES = OPTIONS.withTtl(Duration.ofMinutes(10));
+
     private static final RegistryKeys KEYS = new RegistryKeys(OPTIONS.keyPrefix());
     private static final String LONG_MILLIS = "600000";
 
@@ -156,7 +159,7 @@ class RedisDiscoveryTest {
 
     @Test
     void noticesAChangeWhoseMessageWasLost() {
-        List<ServiceUpdate> updates = watch(open(), ServiceSelection.service("orders"));
+        List<ServiceUpdate> updates = watch(open(NO_OUTAGES), ServiceSelection.service("orders"));
         registerSilently(instance("orders", "o1"), "another-channel:", LONG_MILLIS);
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(kinds(updates)).containsExactly(Kind.ADDED));
     }
@@ -196,7 +199,7 @@ class RedisDiscoveryTest {
 
     @Test
     void keepsServicesApartWhateverTheirNames() {
-        ServiceDiscovery discovery = open();
+        ServiceDiscovery discovery = open(NO_OUTAGES);
         List<String> names = List.of("a", "a*", "a\0", "a\0b", "a\1", "a\1\1", "a{b}", "a?[ü]", "a\\", "a 😀\n:");
         names.forEach(name -> discovery.register(instance(name, "b\0i")));
         assertThat(instances(watch(open(), ServiceSelection.all()))).hasSize(names.size());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.Credentials;
 import io.balsa.server.support.Cli;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
@@ -43,7 +44,11 @@ record ExpectedState(Map<String, Object> json) {
     /** @param isImported whether the keys came from an export, so that each has version 1 */
     void assertKeys(Session session, boolean isImported) {
         assertThat(part("keys")).isNotEmpty();
-        part("keys").forEach((key, expected) -> {
+        assertKeys(session, part("keys"), isImported);
+    }
+
+    static void assertKeys(Session session, Map<String, Object> keys, boolean isImported) {
+        keys.forEach((key, expected) -> {
             Optional<KeyValue> found = session.keyValues().get(key);
             if (expected instanceof Map<?, ?> details) {
                 assertThat(found).as(key).isPresent();
@@ -59,7 +64,12 @@ record ExpectedState(Map<String, Object> json) {
                 ? text.getBytes(UTF_8)
                 : Base64.getDecoder().decode((String) expected.get("valueBase64"));
         assertThat(found.value()).as(found.key()).isEqualTo(value);
-        assertThat(found.version()).as(found.key()).isEqualTo(isImported ? 1 : number(expected.get("version")));
+        if (expected.containsKey("version")) {
+            assertThat(found.version()).as(found.key()).isEqualTo(isImported ? 1 : number(expected.get("version")));
+        }
+        if (!isImported && expected.containsKey("revision")) {
+            assertThat(found.revision()).as(found.key()).isEqualTo(number(expected.get("revision")));
+        }
         if (expected.get("ttlDays") instanceof Number days) {
             Duration ttl = Duration.ofDays(days.longValue());
             assertThat(found.remaining().orElseThrow()).as(found.key()).isBetween(ttl.minusDays(1), ttl);
@@ -84,6 +94,17 @@ record ExpectedState(Map<String, Object> json) {
                                 found.instance().address(),
                                 found.instance().port()))
                         .isEqualTo(instance)));
+        part("failing").forEach((id, details) -> assertThat(session.services()
+                        .discover(id.substring(0, id.indexOf('-')))
+                        .services())
+                .filteredOn(found -> found.instance().id().equals(id))
+                .singleElement()
+                .satisfies(found -> assertThat(Map.of(
+                                "address", found.instance().address(),
+                                "port", found.instance().port(),
+                                "status", found.isFailingCheck() ? "unhealthy" : "healthy",
+                                "checkFailure", found.checkReason()))
+                        .isEqualTo(details)));
     }
 
     /** The locks were acquired for a day by the clock of the cluster, which stands still while all nodes are down. */
@@ -98,6 +119,16 @@ record ExpectedState(Map<String, Object> json) {
                     }
                 }));
         assertTokensGrow(session, "others");
+    }
+
+    /** Each node computes the tokens itself, and serves the reads of its embedded sessions. */
+    void assertTokensAt(CoordinationNode node) {
+        try (Session session = node.openSession(options("administrator"))) {
+            locks().forEach((name, lock) -> assertThat(
+                            session.locks().show(name).holders())
+                    .extracting(holder -> holder.id().token())
+                    .containsExactly(number(lock.get("token"))));
+        }
     }
 
     void assertLocksAreFree(Session session) {
@@ -127,8 +158,13 @@ record ExpectedState(Map<String, Object> json) {
     }
 
     @SuppressWarnings("unchecked")
-    List<Map<String, String>> prepared() {
-        return (List<Map<String, String>>) json.get("prepared");
+    List<ExpectedState> prepared() {
+        return ((List<Map<String, Object>>) json.getOrDefault("prepared", List.of()))
+                .stream().map(ExpectedState::new).toList();
+    }
+
+    String string(String name) {
+        return (String) json.get(name);
     }
 
     @SuppressWarnings("unchecked")

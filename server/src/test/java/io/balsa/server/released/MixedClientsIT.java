@@ -11,9 +11,11 @@ import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.NodeView;
 import io.balsa.server.support.ReleasedServer;
+import io.balsa.server.support.Repository;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,18 +23,26 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that know one follower of another version. {@link RollingUpgradeIT} has this client with all addresses of released servers. */
 class MixedClientsIT {
+    private static final String WITHOUT_FORWARDING = "8b0d93f3";
+    private static final String LATEST_RELEASE = "66cdc909";
+
+    /** Pipelines more writes than the window of a session holds, and checks their order. */
+    private static final Path BULK_LOAD = Repository.file(
+                    "server/src/test/resources/released/66cdc909/programs/BulkLoad.java")
+            .toAbsolutePath();
+
     @TempDir
     private Path directory;
 
-    private ReleasedServer released;
     private JarCluster cluster;
 
     @BeforeEach
     void describe() {
-        released = ReleasedServer.of("8b0d93f3");
         cluster = JarCluster.of(directory, 3);
         // The tests depend on who follows, so a busy machine must not cost the leadership.
         cluster.addConfiguration("network: {election_timeout: 3s}\n");
@@ -63,6 +73,7 @@ class MixedClientsIT {
 
     @Test
     void anOldFollowerCannotForwardAndANewOneForwardsToAnOldLeader() {
+        ReleasedServer released = ReleasedServer.of(WITHOUT_FORWARDING);
         cluster.advertise("127.0.0.2");
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
@@ -87,6 +98,7 @@ class MixedClientsIT {
 
     @Test
     void aNewClientListsTheServiceNamesOfAnOldServer() {
+        ReleasedServer released = ReleasedServer.of(WITHOUT_FORWARDING);
         cluster = JarCluster.of(directory, 1);
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
@@ -105,17 +117,36 @@ class MixedClientsIT {
     }
 
     @Test
-    void anOldClientFollowsTheHintOfANewFollower() {
+    void aNewClientPipelinesWritesToOldServers() throws Exception {
+        ReleasedServer released = ReleasedServer.of(LATEST_RELEASE);
+        cluster.ids().forEach(id -> cluster.downgrade(id, released));
+        cluster.startAll();
+        String follower = follower();
+        awaitLeaderAt(follower);
+
+        ReleasedProgram.compile(BULK_LOAD, Files.createDirectory(directory.resolve("classes")))
+                .run(cluster.address(follower));
+        Cli.runAt(cluster.address(follower), "lock", "run", "job", "--timeout=2m", "--", "true")
+                .succeeded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WITHOUT_FORWARDING, LATEST_RELEASE})
+    void anOldClientFollowsTheHintOfANewFollower(String commit) {
+        ReleasedServer released = ReleasedServer.of(commit);
         cluster.startAll();
         String address = cluster.address(follower());
 
-        runReleased(address, "txn", "when", "key", "city", "isAbsent", "then", "put", "city", "Oslo");
-        assertThat(runReleased(address, "kv", "get", "city")).isEqualTo("Oslo\n");
-        runReleased(address, "lock", "run", "job", "--", "true");
-        assertThat(runReleased(address, "health", "--wait=2m")).contains("3 of 3 voters work");
+        runReleased(released, address, "txn", "when", "key", "city", "isAbsent", "then", "put", "city", "Oslo");
+        assertThat(runReleased(released, address, "kv", "get", "city")).isEqualTo("Oslo\n");
+        runReleased(released, address, "lock", "run", "job", "--", "true");
+        assertThat(runReleased(released, address, "health", "--wait=2m")).contains("3 of 3 voters work");
+        if (commit.equals(LATEST_RELEASE)) {
+            released.runSource(directory, BULK_LOAD, address).succeeded();
+        }
     }
 
-    private String runReleased(String address, String... command) {
+    private String runReleased(ReleasedServer released, String address, String... command) {
         List<String> arguments = new ArrayList<>(List.of(command));
         int afterName = command[0].equals("txn") || command[0].equals("health") ? 1 : 2;
         arguments.addAll(afterName, List.of("--cluster=" + address, "--timeout=2m"));

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * package.
  *
  * <ul>
- *   <li>{@code programs}: written against it.
+ *   <li>{@code programs}: written against it. {@code commands.sh} uses its command line.
  *   <li>{@code api.txt}: the public members that applications use; see {@link ReleasedApiTest}.
- *   <li>{@code data.txt}: the data directories of a cluster; see {@link ReleasedData}.
+ *   <li>{@code data.txt} or {@code data.tar.xz}: the data directories of a cluster; see {@link ReleasedData}.
  *   <li>{@code expected.json}: what is in this data; see {@link ExpectedState}.
  *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
  * </ul>
@@ -31,15 +31,28 @@ record Release(Path directory) {
         }
     }
 
-    /** The releases that have a backup, an export, a saga and prepared transactions. */
-    static List<Release> withTransactions() {
+    static List<Release> withBackup() {
+        return with("released.backup");
+    }
+
+    static List<Release> withExport() {
+        return with("shop.jsonl");
+    }
+
+    static List<Release> withCommands() {
+        return with("programs/commands.sh");
+    }
+
+    private static List<Release> with(String name) {
         return all().stream()
-                .filter(release -> Files.exists(release.file("released.backup")))
+                .filter(release -> Files.exists(release.file(name)))
                 .toList();
     }
 
     List<Path> programs() {
-        return list(file("programs")).toList();
+        return list(file("programs"))
+                .filter(file -> file.toString().endsWith(".java"))
+                .toList();
     }
 
     Path file(String name) {

@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Programs that were compiled against a released version link to this one. The file {@code api.txt} has the public members of the types that
  * applications use, in the form of {@link #membersOf}. These are the types that documents and released programs name, and those that they lead to.
+ * From {@code 66cdc909} on, it also has all other exported types, and the components of records.
  * It leaves out what needs client libraries that this module does not have: Redis, Consul, ZooKeeper and Resilience4j.
  */
 class ReleasedApiTest {
@@ -56,7 +60,18 @@ class ReleasedApiTest {
         }
     }
 
-    /** The public members of a type with their descriptors. */
+    /** An added constructor keeps the callers of a record linking, but a record pattern names each component. */
+    @Test
+    void aRecordThatGainsAComponentLosesAMember() throws ClassNotFoundException {
+        assertThat(membersOf(Before.class.getName())).contains("<components> port I");
+        assertThat(membersOf(After.class.getName())).contains("port()I").doesNotContain("<components> port I");
+    }
+
+    record Before(int port) {}
+
+    record After(int port, String zone) {}
+
+    /** The public members of a type with their descriptors. The list of a record's components counts as one member. */
     static Set<String> membersOf(String name) throws ClassNotFoundException {
         Set<String> members = new TreeSet<>();
         Class<?> type = Class.forName(name, false, ReleasedApiTest.class.getClassLoader());
@@ -70,6 +85,12 @@ class ReleasedApiTest {
         }
         for (Field field : type.getFields()) {
             members.add(field.getName() + " " + field.getType().descriptorString());
+        }
+        if (type.isRecord()) {
+            members.add(Stream.of(type.getRecordComponents())
+                    .map(component -> " " + component.getName() + " "
+                            + component.getType().descriptorString())
+                    .collect(Collectors.joining(",", "<components>", "")));
         }
         return members;
     }

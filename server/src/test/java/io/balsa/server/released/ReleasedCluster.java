@@ -18,21 +18,22 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Assumptions;
 
 /** Nodes of this version, with the data of a released one, on other ports. */
 final class ReleasedCluster implements AutoCloseable {
     private final Deque<Closeable> opened = new ArrayDeque<>();
-    private final List<String> addresses = new ArrayList<>();
+    private final List<CoordinationNode> nodes = new ArrayList<>();
 
     /**
      * Starts the nodes. The test is skipped if another program has one of the former ports.
      *
      * @param formerPorts where the nodes were when they wrote their data
      */
-    static ReleasedCluster start(Path data, Path directory, List<?> formerPorts) throws IOException {
-        ReleasedData.unpack(data, directory);
+    static ReleasedCluster start(Release release, Path directory, List<?> formerPorts) throws IOException {
+        ReleasedData.unpack(release, directory);
         ReleasedCluster cluster = new ReleasedCluster();
         try {
             for (Object port : formerPorts) {
@@ -96,11 +97,15 @@ final class ReleasedCluster implements AutoCloseable {
     private void add(CoordinationNode.Builder builder) {
         CoordinationNode node = builder.start();
         opened.push(node::close);
-        addresses.add(node.clientAddress());
+        nodes.add(node);
+    }
+
+    List<CoordinationNode> nodes() {
+        return List.copyOf(nodes);
     }
 
     String addresses() {
-        return String.join(",", addresses);
+        return nodes.stream().map(CoordinationNode::clientAddress).collect(Collectors.joining(","));
     }
 
     /** The nodes first, then the former ports. */

@@ -1,5 +1,8 @@
 package io.balsa.server.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.server.support.Host;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 
-/** Data directories that a released version wrote, stored as text. */
+/** Data directories that a released version wrote, stored as text, or as an archive if they have megabytes. */
 final class ReleasedData {
     private static final String FILE = "file ";
     private static final String COMMENT = "#";
@@ -17,7 +20,20 @@ final class ReleasedData {
     private ReleasedData() {}
 
     /** Writes the directory of each node into the given one, under the id of the node. */
-    static void unpack(Path data, Path directory) throws IOException {
+    static void unpack(Release release, Path directory) throws IOException {
+        Path archive = release.file("data.tar.xz");
+        if (Files.exists(archive)) {
+            Host.requireCommand("xz");
+            assertThat(Host.succeeds(
+                            "tar", "-xJf", archive.toString(), "--strip-components=1", "-C", directory.toString()))
+                    .as("%s is unpacked", archive)
+                    .isTrue();
+        } else {
+            unpackText(release.file("data.txt"), directory);
+        }
+    }
+
+    private static void unpackText(Path data, Path directory) throws IOException {
         FileChannel file = null;
         try (BufferedReader text = Files.newBufferedReader(data)) {
             for (String line = text.readLine(); line != null; line = text.readLine()) {

@@ -2,10 +2,13 @@ package io.balsa.server.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.support.Cli;
+import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
@@ -14,8 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,23 +42,19 @@ class ReleasedDataTest {
     @MethodSource("io.balsa.server.released.Release#all")
     void theDataOfAClusterOpensWhole(Release release) throws Exception {
         expected = ExpectedState.of(release);
-        try (ReleasedCluster cluster =
-                        ReleasedCluster.start(release.file("data.txt"), directory, expected.formerPorts());
+        try (ReleasedCluster cluster = ReleasedCluster.start(release, directory, expected.formerPorts());
                 Session session = expected.connect(cluster.addresses(), ADMINISTRATOR)) {
             expected.assertKeys(session, false);
             expected.assertCounters(session);
             expected.assertServices(session);
             expected.assertLocksAreHeld(session);
-            if (Release.withTransactions().contains(release)) {
-                assertUsers(cluster);
-                finishPreparedTransactions(cluster, session, List.of("commit", "undo"));
-                finishSaga(release, cluster);
-            }
+            cluster.nodes().forEach(expected::assertTokensAt);
+            assertUsersTransactionsAndSaga(release, cluster, session, List.of("commit", "undo"));
         }
     }
 
     @ParameterizedTest
-    @MethodSource("io.balsa.server.released.Release#withTransactions")
+    @MethodSource("io.balsa.server.released.Release#withBackup")
     void aBackupRestoresEverythingButTheLocks(Release release) throws Exception {
         expected = ExpectedState.of(release);
         Path data = directory.resolve("n1");
@@ -68,14 +70,12 @@ class ReleasedDataTest {
             expected.assertKeys(session, false);
             expected.assertCounters(session);
             expected.assertLocksAreFree(session);
-            assertUsers(cluster);
-            finishPreparedTransactions(cluster, session, List.of("undo", "commit"));
-            finishSaga(release, cluster);
+            assertUsersTransactionsAndSaga(release, cluster, session, List.of("undo", "commit"));
         }
     }
 
     @ParameterizedTest
-    @MethodSource("io.balsa.server.released.Release#withTransactions")
+    @MethodSource("io.balsa.server.released.Release#withExport")
     void anExportIsImportedWithValuesAndTtls(Release release) throws IOException {
         try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("imported", directory.resolve("n1"));
                 Session session = ExpectedState.of(release).connect(cluster.addresses(), "nobody")) {
@@ -87,6 +87,20 @@ class ReleasedDataTest {
                             "--timeout=2m")
                     .succeeded();
             ExpectedState.of(release).assertKeys(session, true);
+        }
+    }
+
+    /** Checks those that the release has. */
+    private void assertUsersTransactionsAndSaga(
+            Release release, ReleasedCluster cluster, Session session, List<String> decisions) throws Exception {
+        if (expected.login(WRITER).isPresent()) {
+            assertUsers(cluster);
+        }
+        if (!expected.prepared().isEmpty()) {
+            finishPreparedTransactions(cluster, session, decisions);
+        }
+        if (!expected.part("saga").isEmpty()) {
+            finishSaga(release, cluster);
         }
     }
 
@@ -110,28 +124,34 @@ class ReleasedDataTest {
         }
     }
 
-    /** @param decisions one per transaction */
+    /** @param decisions one per transaction, for those whose decision the release leaves open */
     private void finishPreparedTransactions(ReleasedCluster cluster, Session session, List<String> decisions)
             throws IOException {
         assertThat(expected.prepared()).hasSameSizeAs(decisions);
+        List<String> accounts = new ArrayList<>();
         for (int i = 0; i < decisions.size(); i++) {
-            Map<String, String> prepared = expected.prepared().get(i);
-            assertThat(run(cluster, "prepared", "list").succeeded()).contains(prepared.get("id"));
-            assertThat(run(cluster, Duration.ofMillis(200), "kv", "get", prepared.get("key"))
+            ExpectedState prepared = expected.prepared().get(i);
+            String decision = Objects.requireNonNullElse(prepared.string("end"), decisions.get(i));
+            Map<String, Object> after = prepared.part("after").isEmpty()
+                    ? Map.of(prepared.string("key"), prepared.string("after " + decision))
+                    : prepared.part("after");
+            String account = Collections.min(after.keySet());
+            accounts.add(account);
+            assertThat(run(cluster, "prepared", "list").succeeded()).contains(prepared.string("id"));
+            assertThat(run(cluster, Duration.ofMillis(200), "kv", "get", account)
                             .exitCode())
                     .as("a read waits for the decision")
                     .isNotZero();
-            run(cluster, "prepared", decisions.get(i), prepared.get("id")).succeeded();
-            assertThat(session.keyValues()
-                            .get(prepared.get("key"))
-                            .orElseThrow()
-                            .text())
-                    .isEqualTo(prepared.get("after " + decisions.get(i)));
+            prepared.part("local read before").forEach((key, before) -> await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(session.keyValues()
+                                    .get(key, ReadConsistency.LOCAL)
+                                    .map(KeyValue::text))
+                            .contains((String) ((Map<?, ?>) before).get("value"))));
+            run(cluster, "prepared", decision, prepared.string("id")).succeeded();
+            // A TTL that ran out while its key was locked takes effect with a later entry.
+            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> ExpectedState.assertKeys(session, after, false));
         }
-        assertThat(run(cluster, "kv", "list", "account/").succeeded())
-                .contains(expected.prepared().stream()
-                        .map(prepared -> prepared.get("key"))
-                        .toList());
+        assertThat(run(cluster, "kv", "list", "account/").succeeded()).contains(accounts);
     }
 
     private void finishSaga(Release release, ReleasedCluster cluster) throws Exception {
@@ -149,13 +169,16 @@ class ReleasedDataTest {
         return run(cluster, Duration.ofMinutes(2), command);
     }
 
-    /** Runs a command as the administrator. */
+    /** Runs a command as the administrator, if the cluster has users. */
     private Cli.Result run(ReleasedCluster cluster, Duration timeout, String... command) throws IOException {
-        List<String> login = expected.login(ADMINISTRATOR).orElseThrow();
-        Path password = Files.writeString(directory.resolve("password"), login.get(1));
         List<String> all = new ArrayList<>(List.of(command));
-        all.addAll(List.of(
-                "--user=" + login.get(0), "--password-file=" + password, "--timeout=" + timeout.toMillis() + "ms"));
+        all.add("--timeout=" + timeout.toMillis() + "ms");
+        Optional<List<String>> login = expected.login(ADMINISTRATOR);
+        if (login.isPresent()) {
+            Path password =
+                    Files.writeString(directory.resolve("password"), login.get().get(1));
+            all.addAll(List.of("--user=" + login.get().get(0), "--password-file=" + password));
+        }
         return Cli.runAt(cluster.addresses(), all.toArray(String[]::new));
     }
 }

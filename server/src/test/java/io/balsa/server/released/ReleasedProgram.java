@@ -16,7 +16,15 @@ record ReleasedProgram(String name, Path classes) {
     static ReleasedProgram compile(Path source, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            List<String> options = List.of("-d", classes.toString(), "-proc:none", "-nowarn", "--release", "17");
+            List<String> options = List.of(
+                    "-d",
+                    classes.toString(),
+                    "-sourcepath",
+                    source.getParent().toString(),
+                    "-proc:none",
+                    "-nowarn",
+                    "--release",
+                    "17");
             assertThat(compiler.getTask(null, files, null, options, null, files.getJavaFileObjects(source))
                             .call())
                     .isTrue();

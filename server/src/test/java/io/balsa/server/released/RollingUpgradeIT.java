@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("case-93")
 class RollingUpgradeIT {
     private static final String FIRST_PREVIEW = "eef267a";
-    private static final String LATEST_RELEASE = "8b0d93f3";
+    private static final String LATEST_RELEASE = "66cdc909";
 
     /** Longer than any pause of a busy machine, so the holder keeps the lock. */
     private static final Duration TTL = Duration.ofMinutes(2);
@@ -125,7 +125,7 @@ class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_PREVIEW, LATEST_RELEASE})
+    @ValueSource(strings = {FIRST_PREVIEW, "8b0d93f3", LATEST_RELEASE})
     void theLeaderIsUpdatedFirstAndGoesBackOnce(String commit) throws Exception {
         startReleasedNodes(commit);
         String leader = cluster.awaitLeader();

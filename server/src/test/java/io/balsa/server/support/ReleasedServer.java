@@ -33,9 +33,19 @@ import javax.tools.ToolProvider;
 public record ReleasedServer(Path classes) {
     private static final String MAIN = "io.balsa.server.Balsa";
 
-    /** The modules whose sources the server needs. Early versions lack some. */
+    /** The modules whose sources the server needs. Early versions lack some, and later ones have moved two. */
     private static final List<String> MODULES = List.of(
-            "raft", "statemachine", "backends", "lock", "discovery", "cap", "transaction", "simulation", "server");
+            "raft",
+            "statemachine",
+            "backends",
+            "lock",
+            "discovery",
+            "cap",
+            "transaction",
+            "simulation",
+            "server",
+            "integrations/backends",
+            "verification/simulation");
 
     private static final Pattern PROTOC_VERSION = Pattern.compile(".*<protoc.version>(.*)</protoc.version>.*");
 
@@ -72,7 +82,7 @@ public record ReleasedServer(Path classes) {
 
     /** The arguments of a JVM that runs it. */
     List<String> program() {
-        return List.of("-cp", classes + File.pathSeparator + String.join(File.pathSeparator, libraries()), MAIN);
+        return List.of("-cp", classPath(), MAIN);
     }
 
     /** Starts a node, without waiting until it is ready. */
@@ -86,6 +96,19 @@ public record ReleasedServer(Path classes) {
         try (JarProcess process = JarProcess.startProgram(directory, Map.of(), List.of(), program(), arguments)) {
             return process.awaitEnd();
         }
+    }
+
+    /** Runs a single-file Java program with the client library of this version, to its end. */
+    public Cli.Result runSource(Path directory, Path source, String... arguments) {
+        List<String> program = List.of("-cp", classPath(), source.toString());
+        try (JarProcess process =
+                JarProcess.startProgram(directory, Map.of(), List.of(), program, List.of(arguments))) {
+            return process.awaitEnd();
+        }
+    }
+
+    private String classPath() {
+        return classes + File.pathSeparator + String.join(File.pathSeparator, libraries());
     }
 
     private static void build(Path root, String commit, Path work) throws IOException {

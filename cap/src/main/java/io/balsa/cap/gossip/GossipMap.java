@@ -58,6 +58,7 @@ public final class GossipMap {
     private volatile long bytes;
     private volatile boolean isAwaited;
     private volatile boolean isTakingAll;
+    private volatile boolean isIncomplete = true;
     // The driver's thread alone.
     private int unsentWrites;
     private long unsentBytes;
@@ -195,6 +196,11 @@ public final class GossipMap {
     /** Whether {@link #takeAll} has not come to its end. */
     boolean isTakingAll() {
         return isTakingAll;
+    }
+
+    /** See {@link MapReplica#isIncomplete}. */
+    boolean isIncomplete() {
+        return isIncomplete;
     }
 
     private String refusal(String key, Optional<byte[]> value) {
@@ -387,6 +393,7 @@ public final class GossipMap {
         }
         sendMessages();
         isTakingAll = replica.isTakingAll();
+        isIncomplete = replica.isIncomplete();
         pending.answer();
         isAwaited = !pending.isEmpty();
     }

@@ -124,6 +124,7 @@ public final class GossipNode implements AutoCloseable {
         problems = new PeerProblems(transport.self());
         callbacks = new Callbacks(name);
         thread = DaemonThreads.create(name, this::run);
+        memory.trackCopy(() -> stopped == null && maps.values().stream().anyMatch(GossipMap::isIncomplete));
         thread.start();
         transport.start(new Arrivals());
     }

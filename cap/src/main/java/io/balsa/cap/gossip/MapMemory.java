@@ -5,6 +5,7 @@ import io.balsa.raft.port.MemoryBudget.Use;
 import io.balsa.raft.port.MemoryShare;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Charges the maps of a {@link GossipNode} to the node's memory budget, and decides how far they may grow. They share the limit of the
@@ -73,12 +74,17 @@ final class MapMemory {
     }
 
     /**
-     * Whether writes of other members must wait. Both sides of a partition may have filled up, so a merge may exceed the limit of the
-     * state by all that the other side can have.
+     * Whether writes of other members must wait. The cluster has acknowledged them, perhaps under higher limits or on both sides of a
+     * partition. So only the heap bounds a merge, however low the limit of the state is.
      */
     boolean isFullForMerges() {
         return maps.usedBytes() + state.usedBytes() + budget.share(Use.RESERVE).usedBytes()
-                >= state.limitBytes() + maps.limitBytes() + 2 * reserveBytes();
+                >= Math.max(budget.heapBytes() / 3 * 2, state.limitBytes() + maps.limitBytes() + 2 * reserveBytes());
+    }
+
+    /** Has the node's status report it while a map lacks writes of other members. */
+    void trackCopy(BooleanSupplier isIncomplete) {
+        maps.trackCopy(isIncomplete);
     }
 
     private long reserveBytes() {

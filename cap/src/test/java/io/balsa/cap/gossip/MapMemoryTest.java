@@ -13,6 +13,7 @@ import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryBudget.Use;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,12 +41,16 @@ class MapMemoryTest {
     private final List<EventualMaps> started = new ArrayList<>();
 
     private final class Node {
-        private final MemoryBudget budget =
-                new MemoryBudget(MemoryBudget.MIN_HEAP_BYTES, MemoryBudget.MIN_HEAP_BYTES, LIMIT);
+        private final MemoryBudget budget;
         private final EventualMaps maps;
         private final GossipMap map;
 
         Node(int place) {
+            this(place, MemoryBudget.MIN_HEAP_BYTES, LIMIT);
+        }
+
+        Node(int place, long heapBytes, long stateBytes) {
+            budget = new MemoryBudget(heapBytes, heapBytes, stateBytes);
             maps = new EventualMaps(network.of(IDS.get(place)), MapMembers.of(IDS), Compression.NONE, budget);
             started.add(maps);
             map = maps.node().open("m", OPTIONS, GossipLimits.DEFAULT);
@@ -76,6 +81,10 @@ class MapMemoryTest {
         RegistryBackend registry() {
             RegistryOptions lasting = new RegistryOptions(Duration.ofHours(1), Duration.ofHours(1), Copies.ONE);
             return new MapRegistry(maps, lasting, OPTIONS, GossipLimits.DEFAULT).backend();
+        }
+
+        boolean isComplete() {
+            return MemoryUse.of(budget, List.of()).incomplete().isEmpty();
         }
 
         long usedBytes() {
@@ -150,7 +159,7 @@ class MapMemoryTest {
 
     @Test
     void twoFullSidesOfAPartitionMerge() {
-        List<Node> nodes = apart(2);
+        List<Node> nodes = apart(2, MemoryBudget.MIN_HEAP_BYTES);
         int keys = nodes.get(0).fill("a") + nodes.get(1).fill("b");
         network.heal();
         await().atMost(TIMEOUT).until(() -> nodes.stream().allMatch(node -> node.keys() == keys));
@@ -158,13 +167,16 @@ class MapMemoryTest {
 
     @Test
     void threeFullSidesMergeAsFarAsTheyFitAndCompletelyAfterRemovals() {
-        List<Node> nodes = apart(3);
+        List<Node> nodes = apart(3, 3 * LIMIT);
+        // With so small a heap, maps stop at a fifth of it, and merges at two thirds.
+        nodes.forEach(node -> node.budget.share(Use.RESERVE).charge(LIMIT * 7 / 10));
         int ofFirst = nodes.get(0).fill("a");
         int ofOthers = nodes.get(1).fill("b") + nodes.get(2).fill("c");
         AtomicInteger maxKeys = new AtomicInteger();
         nodes.forEach(node -> node.map.listen(changed -> maxKeys.accumulateAndGet(node.keys(), Math::max)));
         network.heal();
         await().atMost(TIMEOUT).until(() -> nodes.stream().allMatch(node -> node.keys() >= 2 * ofFirst));
+        await().atMost(TIMEOUT).until(() -> nodes.stream().noneMatch(Node::isComplete));
 
         for (int i = 0; i < ofFirst; i++) {
             nodes.get(0).remove("a" + i).join();
@@ -174,10 +186,32 @@ class MapMemoryTest {
                         && IntStream.range(0, ofFirst)
                                 .allMatch(i -> node.map.values("a" + i).isEmpty())));
         assertThat(maxKeys.get()).isLessThan(5 * ofFirst / 2);
+        await().atMost(TIMEOUT).until(() -> nodes.stream().allMatch(Node::isComplete));
     }
 
-    private List<Node> apart(int count) {
+    /** As in an upgrade from a version whose maps did not count as state. */
+    @Test
+    void aNodeWithALowerLimitKeepsAllThatTheClusterStoredAndRejectsOnlyNewWrites() {
+        Node before = new Node(0, MemoryBudget.MIN_HEAP_BYTES, 64 * LIMIT);
+        assertThat(before.fill("k")).isEqualTo(3 * LIMIT / VALUE_BYTES);
+        Node after = new Node(1);
+        await().atMost(TIMEOUT).until(() -> after.keys() == before.keys() && after.isComplete());
+        assertThatThrownBy(() -> after.put("more", 1).join()).hasMessageContaining("is full");
+    }
+
+    @Test
+    void aRestartedNodeWhoseHeapIsTooSmallReportsItsCopyAsIncomplete() {
+        Node before = new Node(0, MemoryBudget.MIN_HEAP_BYTES, 64 * LIMIT);
+        before.fill("k");
+        Node after = new Node(1, 3 * LIMIT, LIMIT);
+        await().atMost(TIMEOUT).until(() -> after.keys() > before.keys() / 2 && !after.isComplete());
+        await().atMost(TIMEOUT).until(before::isComplete);
+    }
+
+    private List<Node> apart(int count, long heapBytes) {
         IDS.forEach(from -> IDS.stream().filter(to -> !to.equals(from)).forEach(to -> network.cut(from, to)));
-        return IntStream.range(0, count).mapToObj(Node::new).toList();
+        return IntStream.range(0, count)
+                .mapToObj(place -> new Node(place, heapBytes, LIMIT))
+                .toList();
     }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,6 +21,8 @@ public final class MemoryShare {
     private final long limitBytes;
     private final AtomicLong charged = new AtomicLong();
     private final List<LongSupplier> gauges = new CopyOnWriteArrayList<>();
+
+    private final List<BooleanSupplier> gaps = new CopyOnWriteArrayList<>();
 
     /** In the order of arrival. Guarded by itself. */
     private final Set<Waiter> waiters = new LinkedHashSet<>();
@@ -54,6 +57,19 @@ public final class MemoryShare {
      */
     public void measure(LongSupplier bytes) {
         gauges.add(bytes);
+    }
+
+    /**
+     * Adds a user whose data is a copy of what other nodes hold. See {@link MemoryUse#incomplete}.
+     *
+     * @param isIncomplete whether the copy lacks some of it now; called on any thread
+     */
+    public void trackCopy(BooleanSupplier isIncomplete) {
+        gaps.add(isIncomplete);
+    }
+
+    boolean isIncomplete() {
+        return gaps.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     /**

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
         description = {
             "Check the cluster's health and report its failure tolerance.",
             "A cluster is healthy if it has a leader and every voter responds, is in contact with the "
-                    + "leader, and lags by at most 10,000 entries. Exit codes: 0 healthy, 101 unhealthy, 98 no "
-                    + "leader, 90 no node responds."
+                    + "leader, lags by at most 10,000 entries, and has a complete copy of the eventually consistent maps. "
+                    + "Exit codes: 0 healthy, 101 unhealthy, 98 no leader, 90 no node responds."
         })
 public final class HealthCommand extends ClusterCommand {
     @Option(

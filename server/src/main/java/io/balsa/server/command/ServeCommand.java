@@ -106,9 +106,10 @@ public final class ServeCommand implements Callable<Integer> {
                 ServerTracing tracing = ServerTracing.open(config);
                 CapStart cap = new CapStart(config.cap())) {
             CoordinationNode node = NodeStart.start(config, absentFounders, cap, audit, tracing.ofNode());
-            monitoring.show(node);
             try {
                 NodeStart.beginCap(cap, node);
+                // Only now, or the node could be ready before it knows that it lacks the maps.
+                monitoring.show(node);
                 printReady(config, node, monitoring, Duration.ofNanos(System.nanoTime() - beganNanos));
                 ServiceManager.ready(
                         System.getenv(ServiceManager.SOCKET),

@@ -23,8 +23,8 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, and it has applied nearly all
- * committed entries.
+ * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, it has applied nearly all
+ * committed entries, and its copy of the eventually consistent maps is complete.
  *
  * @param leader empty without a leader
  * @param voters how many voters the cluster has
@@ -141,7 +141,7 @@ public record ClusterHealth(
                 progress.map(member -> best.commitIndex() - member.matchIndex()).orElse(0L));
         return behind > NEARLY_ALL
                 ? Optional.of("node " + voter + " is " + behind + " entries behind")
-                : Optional.empty();
+                : answer.flatMap(Capacity::ofIncompleteCopy);
     }
 
     private static List<String> warnings(NodeStatus best, Collection<NodeStatus> answers) {

@@ -2,6 +2,7 @@ package io.balsa.server.http;
 
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.NotReadyException;
+import io.balsa.server.events.Capacity;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,6 +19,12 @@ final class Probes {
     private volatile Optional<CoordinationNode> node = Optional.empty();
     /** The latest check. Requests that arrive while it is under way get its result, so there is never more than one. */
     private CompletableFuture<Page> check = CompletableFuture.completedFuture(Page.sentence(UNAVAILABLE, ""));
+
+    /**
+     * A rolling restart must wait until the node has fetched the maps, which only memory holds. Later gaps can affect all nodes at once, and
+     * must not take them all out of service.
+     */
+    private volatile boolean wasReady;
 
     void show(CoordinationNode started) {
         node = Optional.of(started);
@@ -50,10 +57,14 @@ final class Probes {
         return check;
     }
 
-    private static Page ask(CoordinationNode node) {
+    private Page ask(CoordinationNode node) {
         try {
             node.awaitReady(READY_TIMEOUT);
-            return Page.sentence(OK, "ready");
+            Optional<String> incomplete = wasReady ? Optional.empty() : Capacity.ofIncompleteCopy(node.status());
+            wasReady = incomplete.isEmpty();
+            return incomplete
+                    .map(reason -> Page.sentence(UNAVAILABLE, "not ready: " + reason))
+                    .orElse(Page.sentence(OK, "ready"));
         } catch (NotReadyException reason) {
             return Page.sentence(UNAVAILABLE, "not ready: " + reason.getMessage());
         }

@@ -49,6 +49,7 @@ public final class MapReplica {
 
     private final MapKeys keys;
     private final MapQuestions questions = new MapQuestions();
+    private final MapBacklog backlog = new MapBacklog();
     private final EndedRuns endedRuns;
     private final List<Outgoing> outgoing = new ArrayList<>();
     private Replica self;
@@ -243,6 +244,11 @@ public final class MapReplica {
         return seen;
     }
 
+    /** Whether this copy is still fetching what the members had when they connected, or has had no capacity for some of their writes. */
+    public boolean isIncomplete() {
+        return backlog.isPending(seen, peers, nowMillis);
+    }
+
     /** Equal copies have equal hashes. */
     public long hash() {
         return keys.parts().hash();
@@ -278,6 +284,7 @@ public final class MapReplica {
         connections.add(member);
         MapPeer peer = peers.get(member);
         if (peer != null) {
+            backlog.connected(member, nowMillis);
             peer.connect(seen);
             endedRuns.shareAgain();
             peer.sent = seen.get(self);
@@ -373,6 +380,7 @@ public final class MapReplica {
         if (peer == null) {
             return;
         }
+        backlog.heard(from, message);
         if (message instanceof Digest digest) {
             peer.seen = digest.seen();
             peer.isHeard = true;
@@ -386,6 +394,8 @@ public final class MapReplica {
         } else if (message instanceof Updates updates) {
             if (mergeAll(updates.items())) {
                 updates.upTo().forEach((replica, number) -> advance(replica, updates.after(), number));
+            } else {
+                backlog.leftOut(from, updates.upTo());
             }
             peer.awaitsConfirmation = true;
         } else if (message instanceof TooFar) {
@@ -641,7 +651,11 @@ public final class MapReplica {
         }
         if (theirs.bucket() < KeyBuckets.COUNT) {
             removeMissing(theirs);
-            comparisons.askAfter(theirs.bucket(), mergeAll(theirs.items()));
+            boolean isComplete = mergeAll(theirs.items());
+            if (!isComplete) {
+                backlog.leftOut(from, theirs.seen());
+            }
+            comparisons.askAfter(theirs.bucket(), isComplete);
             return;
         }
         VersionVector seenThere = comparisons.end();

@@ -119,6 +119,9 @@ public final class SimulatedMaps {
         findings.addAll(lostOrRisen());
         replicas.forEach((node, replica) -> findings.addAll(history.findings(node, replica)));
         replicas.forEach((node, replica) -> {
+            if (replica.isIncomplete()) {
+                findings.add(node + " still reports its copy as incomplete");
+            }
             // One for its ended runs, and one for the present.
             if (replica.seen().size() > 2 * (nodes.size() + removed.size())) {
                 findings.add(node + " still tells apart " + replica.seen());

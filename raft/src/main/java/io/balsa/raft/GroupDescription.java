@@ -100,7 +100,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
 
     /**
      * Makes the node wait until it is added to an existing group; see {@link RaftGroup#changeMembers}. Add the existing
-     * members and this node with {@link #member}. After the node was added, this setting has no effect.
+     * members and this node with {@link #member}. It has no effect on a group of which the node has data. With {@link RaftGroups}, it still applies to all other groups.
      */
     public B join() {
         settings.joining = true;

@@ -21,6 +21,7 @@ import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.SharedGroupLogs;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,8 @@ final class GroupsHost implements AutoCloseable {
     private final GroupPort port;
     private final NettyGroupTransports transports;
     private final RaftHost host;
+    private final GroupBootstraps bootstraps;
+
     /** The log on disk that all groups share; empty if everything is kept in memory. */
     private final Optional<SharedGroupLogs> logs;
 
@@ -84,7 +87,10 @@ final class GroupsHost implements AutoCloseable {
         transports.listen();
         data.directory().ifPresent(directory -> transports.marked(directory.markStart()));
         logs = data.directory().map(directory -> parts.keep("log", SharedGroupLogs.open(directory)));
-        host = parts.keep("groups", new RaftHost(description.id, transports, SystemClock.INSTANCE));
+        BootstrapConsent consent = new BootstrapConsent(
+                settings, group -> directoryOf(group).filter(Files::exists).isPresent());
+        bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent));
+        host = parts.keep("groups", new RaftHost(description.id, bootstraps, SystemClock.INSTANCE));
         data.directory()
                 .ifPresent(directory -> parts.keep(
                         "marks",
@@ -142,9 +148,10 @@ final class GroupsHost implements AutoCloseable {
 
     private <M> RaftGroup<M> start(String group, Replica<M> replica, OpenParts own) {
         GroupAssembly<M> assembly = new GroupAssembly<>(description, port, group, replica, own);
-        NodeData.Storage storage = settings.dataDirectory()
-                .map(path -> openStorage(own, path.resolve("group-" + group), group))
+        NodeData.Storage storage = directoryOf(group)
+                .map(path -> openStorage(own, path, group))
                 .orElseGet(() -> new NodeMemory().storage());
+        bootstraps.prepare(group, storage);
         RaftNode node = host.start(group, builder -> assembly.describe(settings.describe(builder), options)
                 .peerDirectory(transports)
                 .log(storage.log())
@@ -156,6 +163,10 @@ final class GroupsHost implements AutoCloseable {
         own.keep("node", () -> host.stop(group));
         own.keep("clients", () -> port.clients().end(group));
         return assembly.begin(node, () -> end(group, own));
+    }
+
+    private Optional<Path> directoryOf(String group) {
+        return settings.dataDirectory().map(path -> path.resolve("group-" + group));
     }
 
     private KnownMembers knownMembers(String group) {

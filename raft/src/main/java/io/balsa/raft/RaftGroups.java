@@ -36,10 +36,14 @@ public final class RaftGroups implements AutoCloseable {
     /**
      * Starts this process's member of a group. The other processes start the same group, in any order.
      *
+     * <p>A group without data bootstraps with the members of the builder, once all of them have consented. A host consents only if it has the
+     * same initial members for this group. Otherwise the group waits, and {@link RaftGroup#awaitReady} names that host.
+     *
      * @param group the name of the group: 1 to 64 letters, digits, {@code .}, {@code _} and {@code -}
      * @param newState returns a new, empty state at each call, such as {@code Prices::new}
      * @return the member; closing it ends only this group, while {@link #close} ends all of them
      * @throws IllegalArgumentException if this process has already started the group, or the name is not valid
+     * @throws IllegalStateException if this process has consented to bootstrap the group with hosts that its member list now lacks
      */
     public <M extends ReplicatedState> RaftGroup<M> start(String group, Supplier<M> newState) {
         return host.start(group, () -> Replica.of(newState));

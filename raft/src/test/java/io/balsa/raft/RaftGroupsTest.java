@@ -10,9 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +85,67 @@ class RaftGroupsTest {
             groups.start("orders", Words::new);
         }
         assertThat(tea(restarted.get(2))).isEqualTo("price3");
+    }
+
+    private RaftGroups reopen(RaftGroups host, Map<String, String> list) {
+        host.close();
+        return open(host.id().value(), list);
+    }
+
+    private RaftGroups open(String id, Map<String, String> list) {
+        RaftGroups.Builder builder =
+                RaftGroups.builder(id).dataDirectory(data.resolve(id)).requestTimeout(PATIENCE);
+        list.forEach(builder::member);
+        open.add(builder.open());
+        return open.get(open.size() - 1);
+    }
+
+    /** The list of n1, n4 and n5. */
+    private Map<String, String> otherList() {
+        Map<String, String> list = new Members("n4", "n5").addresses;
+        list.put("n1", members.addresses.get("n1"));
+        return list;
+    }
+
+    private static void assertWaits(RaftGroup<?> group, String objection) {
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(
+                        () -> group.awaitReady(Duration.ZERO))
+                .hasMessageContaining(objection));
+        assertThat(group.status().term()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void aHostThatHasAGroupDoesNotHelpToBootstrapAnother() throws Exception {
+        List<RaftGroup<Words>> first =
+                IDS.stream().map(id -> open(id).start("b", Words::new)).toList();
+        get(propose(first.get(0), "tea=3"));
+        Map<String, String> list = otherList();
+        RaftGroup<Words> second = open("n4", list).start("b", Words::new);
+        open("n5", list).start("b", Words::new);
+        assertWaits(second, "its group 'b' has the initial members [n1, n2, n3], not [n1, n4, n5]");
+
+        RaftGroups n1 = reopen(open.get(0), list);
+        n1.start("a", Words::new);
+        assertWaits(second, "it has data of group 'b', and has not started that group");
+        n1.start("b", Words::new);
+        assertWaits(second, "its group 'b' has the initial members [n1, n2, n3]");
+    }
+
+    @Test
+    void aHostConsentsToAGroupThatItHasNotStartedAndRemembersThat() throws Exception {
+        RaftGroups n1 = open("n1");
+        n1.start("a", Words::new);
+        open("n2").start("b", Words::new);
+        get(propose(open("n3").start("b", Words::new), "tea=3"));
+
+        Map<String, String> list = otherList();
+        RaftGroups again = reopen(n1, list);
+        again.start("c", Words::new);
+        assertWaits(open("n4", list).start("b", Words::new), "it has consented to bootstrap group 'b' with [n2, n3]");
+        assertThatThrownBy(() -> again.start("b", Words::new))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("List the former members, or join() the group");
     }
 
     @Test

@@ -368,6 +368,11 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         return connections.facts().maxStateBytesOf(server);
     }
 
+    /** Like {@link #commandFormatOf}, but empty until the peer's first keep-alive on its present connection. */
+    public Optional<Integer> announcedFormatOf(NodeId peer) {
+        return connections.facts().announcedFormatOf(peer);
+    }
+
     @Override
     public int commandFormatOf(NodeId server) {
         return connections.facts().commandFormatOf(server);

@@ -45,6 +45,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public Optional<Obstacle> obstacle(NodeId peer) {
+        return transport.obstacle(peer);
+    }
+
+    @Override
     public Map<NodeId, String> movedMembers() {
         return transport.movedMembers();
     }

@@ -244,7 +244,6 @@ public final class RaftGroup<M> implements AutoCloseable {
         UnaryOperator<Transport> transport = UnaryOperator.identity();
 
         private Supplier<Replica<M>> newReplica;
-        private boolean hasQuickContinuations;
 
         private Builder(String nodeId) {
             super(nodeId, "raft-group");
@@ -283,13 +282,15 @@ public final class RaftGroup<M> implements AutoCloseable {
          * the listeners keep the {@link #executor}, which must have threads of its own. With Netty 4.1 this setting has no effect.
          */
         public Builder<M> quickContinuations() {
-            hasQuickContinuations = true;
+            settings.quickContinuations = true;
             return this;
         }
 
         @Override
         Executor answers(NetworkThreads threads, Consumer<Runnable> beforeSync, Executor callbacks) {
-            return hasQuickContinuations ? threads.callbacks(callbacks) : super.answers(threads, beforeSync, callbacks);
+            return settings.quickContinuations
+                    ? threads.callbacks(callbacks)
+                    : super.answers(threads, beforeSync, callbacks);
         }
 
         // This method is the only one that sets the field of that type.

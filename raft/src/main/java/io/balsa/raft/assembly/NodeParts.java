@@ -60,7 +60,7 @@ public final class NodeParts implements AutoCloseable {
         this.name = settings.id;
         this.parts = parts;
         this.data = NodeData.open(parts, settings, settings.dataDirectory());
-        this.threads = parts.keep("network threads", NetworkThreads.ofNode(name.value()));
+        this.threads = parts.keep("network threads", NetworkThreads.ofNode(name.value(), settings.quickContinuations));
         this.runner = new LoopTaskRunner(threads.taskLoop());
     }
 

@@ -33,6 +33,8 @@ public final class NodeSettings {
     public Clock clock = SystemClock.INSTANCE;
     /** Whether the node waits to be added to an existing group. */
     public boolean joining;
+    /** Whether the thread of the node may run continuations of the application. */
+    public boolean quickContinuations;
 
     private final Map<NodeId, String> members = new TreeMap<>();
     private final Set<NodeId> absentFounders = new TreeSet<>();

@@ -67,7 +67,12 @@ public final class NetworkThreads implements AutoCloseable {
 
     /** Starts the thread of a node, which has all its connections. See {@link Sockets}. */
     public static NetworkThreads ofNode(String node) {
-        return new NetworkThreads(node, Sockets::newLoopOfNode);
+        return ofNode(node, false);
+    }
+
+    /** Like {@link #ofNode(String)}, and says whether {@link #callbacks} may use the thread of the node. */
+    public static NetworkThreads ofNode(String node, boolean runsCallbacks) {
+        return new NetworkThreads(node, threads -> Sockets.newLoopOfNode(threads, runsCallbacks));
     }
 
     // Daemons, so that a client that was not closed does not keep the process running. A node has another thread for
@@ -114,7 +119,7 @@ public final class NetworkThreads implements AutoCloseable {
 
     /**
      * Runs callbacks of the application that are usually quick. Those that the thread of a node passes on run on that thread, after its present work.
-     * If one blocks, another thread goes on with the node's work. Without effect for threads of clients, and with Netty 4.1.
+     * If one blocks, another thread goes on with the node's work. Without effect unless {@link #ofNode(String, boolean)} asked for it, and with Netty 4.1.
      *
      * @param others runs callbacks that come from other threads, and all callbacks while one blocks
      */

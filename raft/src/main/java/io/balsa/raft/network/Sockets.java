@@ -47,13 +47,20 @@ final class Sockets {
         Unpooled.buffer(1).release();
     }
 
-    /** Creates the event loop of a node. */
+    /**
+     * Creates the event loop of a node.
+     *
+     * @param runsCallbacks whether it is a {@link CallbackLoop}, where Netty allows that, instead of one of Netty's own loops
+     */
     @SuppressWarnings("deprecation")
-    static EventLoopGroup newLoopOfNode(ThreadFactory threads) {
+    static EventLoopGroup newLoopOfNode(ThreadFactory threads, boolean runsCallbacks) {
         checkBuffers();
         try {
             if (Epoll.isAvailable()) {
-                return newLoop(() -> CallbackLoop.withEpoll(threads), () -> new EpollEventLoopGroup(1, threads));
+                return newLoop(
+                        runsCallbacks,
+                        () -> CallbackLoop.withEpoll(threads),
+                        () -> new EpollEventLoopGroup(1, threads));
             }
             if (PlatformDependent.normalizedOs().equals("linux")) {
                 LOG.info(
@@ -63,15 +70,19 @@ final class Sockets {
         } catch (LinkageError absent) {
             LOG.debug("Netty's library for epoll is absent, or of another version than its other jars", absent);
         }
-        return newLoop(() -> CallbackLoop.withNio(threads), () -> new NioEventLoopGroup(1, threads));
+        return newLoop(runsCallbacks, () -> CallbackLoop.withNio(threads), () -> new NioEventLoopGroup(1, threads));
     }
 
     /** Netty 4.1 has no loop whose thread can be replaced. */
-    private static EventLoopGroup newLoop(Supplier<EventLoopGroup> replaceable, Supplier<EventLoopGroup> ofNetty41) {
+    private static EventLoopGroup newLoop(
+            boolean runsCallbacks, Supplier<EventLoopGroup> replaceable, Supplier<EventLoopGroup> plain) {
+        if (!runsCallbacks) {
+            return plain.get();
+        }
         try {
             return replaceable.get();
         } catch (LinkageError isNetty41) {
-            return ofNetty41.get();
+            return plain.get();
         }
     }
 

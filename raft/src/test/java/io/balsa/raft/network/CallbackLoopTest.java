@@ -25,7 +25,7 @@ class CallbackLoopTest {
     @AutoClose("shutdownNow")
     private final ExecutorService others = Executors.newCachedThreadPool(DaemonThreads.named("others"));
 
-    private final NetworkThreads threads = NetworkThreads.ofNode("callback-loop-test");
+    private final NetworkThreads threads = NetworkThreads.ofNode("callback-loop-test", true);
     private final EventLoop loop = threads.nextLoop();
     private final Executor callbacks = threads.callbacks(others);
 

@@ -31,6 +31,14 @@ class SocketsTest {
         assertThat(Sockets.clientsOf(client.nextLoop())).isEqualTo(NioSocketChannel.class);
     }
 
+    @Test
+    void aNodeRunsOnALoopOfNettyUnlessItAsksToRunCallbacks() {
+        assertThat(node.nextLoop().getClass().getName()).startsWith("io.netty.");
+        try (NetworkThreads quick = NetworkThreads.ofNode("sockets-test-quick", true)) {
+            assertThat(quick.nextLoop()).isInstanceOf(CallbackRunner.class);
+        }
+    }
+
     /** The first two are what Netty 4.2 and 4.1 say. */
     @ParameterizedTest
     @CsvSource({

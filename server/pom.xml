@@ -62,12 +62,6 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- For io.balsa.server.build. The jar has it anyway, in this version, for Chronicle's JNR. -->
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>9.2</version>
-    </dependency>
-    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
@@ -189,7 +183,6 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>
-                    <exclude>io/balsa/server/build/**</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
@@ -249,37 +242,11 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Rewrites the jar of the plugin above. The packages are those that client commands use while they start. -->
-            <id>lambda-classes</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <java classname="io.balsa.server.build.LambdaClasses" classpathref="maven.compile.classpath" fork="true" failonerror="true">
-                  <jvmarg line="-XX:TieredStopAtLevel=1 -Duser.timezone=UTC"/>
-                  <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
-                  <arg line="io/balsa/server io/balsa/server/command io/balsa/server/json io/balsa/server/events io/balsa/lock io/balsa/cap"/>
-                  <arg line="io/balsa/statemachine/session io/balsa/statemachine/client io/balsa/statemachine/client/engine"/>
-                  <arg line="io/balsa/statemachine/client/features io/balsa/statemachine/client/parked io/balsa/statemachine/client/wire"/>
-                  <arg line="io/balsa/raft/client io/balsa/raft/network io/balsa/raft/port io/balsa/raft/tls"/>
-                </java>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.8.0</version>
         <executions>
           <execution>
-            <!-- After the plugins above have made the jar. -->
+            <!-- After the plugin above has made the jar. -->
             <phase>package</phase>
             <goals>
               <goal>single</goal>

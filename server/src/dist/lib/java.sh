@@ -3,9 +3,8 @@
 debian_jdk='Debian, Ubuntu:  sudo apt-get install openjdk-17-jdk-headless'
 macos_jdk='macOS:           brew install openjdk@17'
 
-# For client commands with an archive: map it at the address that it was made for, do not verify the jar's classes again at each start,
-# leave code that runs only during the start to the interpreter, and create no file for jstat. Together they save a fifth of the CPU time.
-quick_start='-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-BytecodeVerificationRemote -XX:CompileThresholdScaling=5 -XX:-UsePerfData'
+# For client commands with an archive: leave code that runs only during the start to the interpreter, and create no file for jstat.
+quick_start='-XX:CompileThresholdScaling=5 -XX:-UsePerfData'
 
 fail() {
     printf 'balsa: %s\n' "$1" >&2

@@ -87,7 +87,6 @@ public final class Balsa {
             if (arguments.length < 2 || !SEND_MUCH.contains(arguments[1])) {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
             }
-            WarmUp.startFor(arguments);
         }
         StandardOutput out = new StandardOutput(
                 new FileOutputStream(FileDescriptor.out),
@@ -183,7 +182,6 @@ public final class Balsa {
         @Override
         public int execute(ParseResult parsed) {
             AmbiguousArguments.reject(parsed);
-            WarmUp.await();
             return new CommandLine.RunLast().execute(parsed);
         }
 

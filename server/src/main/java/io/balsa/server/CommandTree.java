@@ -1,6 +1,5 @@
 package io.balsa.server;
 
-import io.balsa.server.ClassAnnotations.Element;
 import io.balsa.server.command.CapCommand;
 import io.balsa.server.command.CounterCommand;
 import io.balsa.server.command.HealthCommand;
@@ -26,10 +25,12 @@ import io.balsa.server.command.offline.RecoverCommand;
 import io.balsa.server.command.offline.SimulateCommand;
 import io.balsa.server.command.offline.SnapshotCommand;
 import io.balsa.server.demo.DemoCommand;
+import java.lang.reflect.AnnotatedElement;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,15 +69,9 @@ final class CommandTree {
 
     /** All commands with their options. */
     static CommandLine whole() {
-        try {
-            CommandLine root = root();
-            for (Class<?> type : COMMANDS) {
-                root.addSubcommand(command(new ClassAnnotations(type), ""));
-            }
-            return root;
-        } catch (ReflectiveOperationException e) {
-            throw wronglyDeclared(e);
-        }
+        CommandLine root = new CommandLine(Balsa.class);
+        COMMANDS.forEach(type -> root.addSubcommand(command(type, "")));
+        return root;
     }
 
     /**
@@ -84,32 +79,18 @@ final class CommandTree {
      * take longer than most commands run. If the line begins with a command, the others are left out.
      */
     static CommandLine neededBy(String... arguments) {
-        try {
-            CommandLine root = root();
-            for (Class<?> type : COMMANDS) {
-                if (arguments.length > 0 && nameOf(type).equals(arguments[0])) {
-                    return root.addSubcommand(
-                            command(new ClassAnnotations(type), arguments.length > 1 ? arguments[1] : ""));
-                }
+        CommandLine root = new CommandLine(Balsa.class);
+        for (Class<?> type : COMMANDS) {
+            if (arguments.length > 0 && nameOf(type).equals(arguments[0])) {
+                return root.addSubcommand(command(type, arguments.length > 1 ? arguments[1] : ""));
             }
-            for (Class<?> type : COMMANDS) {
-                ClassAnnotations annotations = new ClassAnnotations(type);
-                CommandSpec outline = CommandModel.outline(annotations.declaration);
-                boolean mayRun = !Collections.disjoint(outline.names(), List.of(arguments));
-                root.addSubcommand(mayRun ? command(annotations, "") : new CommandLine(outline));
-            }
-            return root;
-        } catch (ReflectiveOperationException e) {
-            throw wronglyDeclared(e);
         }
-    }
-
-    private static IllegalStateException wronglyDeclared(ReflectiveOperationException cause) {
-        return new IllegalStateException("a command can't be created", cause);
-    }
-
-    private static CommandLine root() throws ReflectiveOperationException {
-        return new CommandLine(CommandModel.of(new ClassAnnotations(Balsa.class)));
+        for (Class<?> type : COMMANDS) {
+            CommandSpec outline = outline(type);
+            boolean mayRun = !Collections.disjoint(outline.names(), List.of(arguments));
+            root.addSubcommand(mayRun ? command(type, "") : new CommandLine(outline));
+        }
+        return root;
     }
 
     /** The name of a command, read from the name of its class: {@code kv} for {@code KvCommand}. */
@@ -118,38 +99,36 @@ final class CommandTree {
     }
 
     /** Builds a command. Of its subcommands, adds only the one that the next argument names, or else all. */
-    private static CommandLine command(ClassAnnotations annotations, String nextArgument)
-            throws ReflectiveOperationException {
-        CommandLine command = new CommandLine(CommandModel.of(annotations));
-        Map<String, Object> group = annotations.declaration.attributes(Subcommands.class);
+    private static CommandLine command(Class<?> type, String nextArgument) {
+        // A group that can't run has no options. Given its class, picocli would add all its methods as subcommands.
+        CommandLine command = new CommandLine(Callable.class.isAssignableFrom(type) ? type : outline(type));
+        Subcommands group = type.getAnnotation(Subcommands.class);
         if (group != null) {
-            List<String> all = List.of(CommandModel.strings(group.get("value")));
+            List<String> all = List.of(group.value());
             for (String name : all.contains(nextArgument) ? List.of(nextArgument) : all) {
-                command.addSubcommand(
-                        new CommandLine(subcommand(name, annotations, CommandModel.strings(group.get("classes")))));
+                command.addSubcommand(new CommandLine(subcommand(name, type, group)));
             }
         }
         return command;
     }
 
-    private static CommandSpec subcommand(String name, ClassAnnotations parent, String[] classes)
-            throws ReflectiveOperationException {
-        for (Element method : parent.methods) {
-            if (hasName(method, name)) {
-                return CommandModel.of(parent.type, method);
-            }
-        }
-        for (String descriptor : classes) {
-            ClassAnnotations own = new ClassAnnotations(CommandModel.load(descriptor));
-            if (hasName(own.declaration, name)) {
-                return CommandModel.of(own);
-            }
-        }
-        throw new NoSuchMethodException(parent.type.getName() + " has no command " + name);
+    /** The method or the class of a subcommand. */
+    private static AnnotatedElement subcommand(String name, Class<?> parent, Subcommands group) {
+        return Stream.<AnnotatedElement>concat(Stream.of(parent.getDeclaredMethods()), Stream.of(group.classes()))
+                .filter(element -> element.isAnnotationPresent(Command.class)
+                        && element.getAnnotation(Command.class).name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(parent.getName() + " has no command " + name));
     }
 
-    private static boolean hasName(Element element, String name) {
-        Map<String, Object> command = element.attributes(Command.class);
-        return command != null && name.equals(command.get("name"));
+    /** The names and the help of a command, without its options and subcommands. */
+    private static CommandSpec outline(Class<?> type) {
+        Command command = type.getAnnotation(Command.class);
+        CommandSpec outline = CommandSpec.create().name(command.name()).aliases(command.aliases());
+        outline.usageMessage()
+                .description(command.description())
+                .footer(command.footer())
+                .synopsisSubcommandLabel(command.synopsisSubcommandLabel());
+        return outline;
     }
 }

@@ -9,8 +9,6 @@ import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.Attributes;
-import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
@@ -36,28 +33,6 @@ class BalsaJarIT {
     @Test
     void isSmallEnough() throws IOException {
         assertThat(Files.size(JarProcess.jar())).isLessThan(MAX_BYTES);
-    }
-
-    /** The launcher turns the verifier off for client commands, so it must have accepted the generated classes here. */
-    @Test
-    void hasValidClassesForTheLambdasOfClients() throws Exception {
-        try (JarFile jar = new JarFile(JarProcess.jar().toFile());
-                URLClassLoader loader = new URLClassLoader(
-                        new URL[] {JarProcess.jar().toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
-            List<String> generated = jar.stream()
-                    .map(JarEntry::getName)
-                    .filter(name -> name.startsWith("io/balsa/") && name.contains("$$Closure"))
-                    .map(name -> name.replace(".class", "").replace('/', '.'))
-                    .toList();
-            assertThat(generated)
-                    .contains("io.balsa.raft.client.Call$$Closure1", "io.balsa.server.command.Cluster$$Closure1");
-            for (String name : generated) {
-                // Initialization verifies a class. The nest gives it access to the lambda's private body.
-                Class<?> type = Class.forName(name, true, loader);
-                Class<?> host = loader.loadClass(name.substring(0, name.indexOf("$$")));
-                assertThat(type.isNestmateOf(host)).as(name).isTrue();
-            }
-        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.server.support.Cli;
 import java.util.ArrayList;
@@ -45,6 +46,17 @@ class CommandTreeTest {
     private static void collect(CommandLine command, List<CommandLine> all) {
         all.add(command);
         command.getSubcommands().values().stream().distinct().forEach(subcommand -> collect(subcommand, all));
+    }
+
+    @Test
+    void aGroupTakesOnlyOneOption() {
+        for (String second : List.of("--expect=b", "--expect-absent", "--expect-revision=1")) {
+            String[] line = {"kv", "cas", "key", "value", "--expect=a", second};
+            assertThatThrownBy(() -> Balsa.commandLine(line).parseArgs(line))
+                    .as(second)
+                    .isInstanceOf(CommandLine.ParameterException.class)
+                    .hasMessageContaining("--expect");
+        }
     }
 
     /** An argument may have the name of another command. */

@@ -21,6 +21,7 @@ import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -230,7 +231,7 @@ class RightsOfCommandsTest {
     }
 
     private static void collect(CommandLine command, List<String> names) {
-        if (command.getCommand() instanceof Callable) {
+        if (command.getCommand() instanceof Callable || command.getCommand() instanceof Method) {
             names.add(command.getCommandSpec().qualifiedName().replaceFirst("^balsa ", ""));
         }
         command.getSubcommands().values().stream().distinct().forEach(subcommand -> collect(subcommand, names));

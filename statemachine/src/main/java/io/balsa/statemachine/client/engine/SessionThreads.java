@@ -6,6 +6,7 @@ import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.statemachine.session.SessionRuntime;
+import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * tasks.
  */
 public final class SessionThreads implements SessionRuntime {
+    private static final SecureRandom NONCES = new SecureRandom();
     private static final long END_SECONDS = 2;
 
     /** For the thread names of sessions that have no id yet. */
@@ -80,7 +82,9 @@ public final class SessionThreads implements SessionRuntime {
 
     @Override
     public byte[] nonce(int bytes) {
-        return Nonces.next(bytes);
+        byte[] nonce = new byte[bytes];
+        NONCES.nextBytes(nonce);
+        return nonce;
     }
 
     @Override

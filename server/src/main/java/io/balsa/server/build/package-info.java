@@ -1,2 +1,0 @@
-/** Tools that Maven runs on the finished jar. They are not part of it. */
-package io.balsa.server.build;

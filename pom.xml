@@ -128,11 +128,11 @@
     <!-- Whether Surefire prints its own lines about tests, for programs that read them. TestReport, of the module test-rules, prints shorter ones. -->
     <balsa.test.summary>false</balsa.test.summary>
     <!--
-      Tests wait for disks and timers more than they compute, so three test classes run side by side. Maven builds two modules at a time
-      (.mvn/maven.config), and TestSlots, of the module test-rules, keeps both together to this number.
+      Tests wait for disks and timers more than they compute, so 1.5 test classes per CPU run side by side. Maven builds one module per CPU
+      (.mvn/maven.config), and TestSlots, of the module test-rules, keeps all together to this number.
     -->
-    <balsa.test.concurrency>3</balsa.test.concurrency>
-    <!-- Test JVMs per module. Each takes seconds to warm up, so only modules with many tests have three. -->
+    <balsa.test.concurrency>1.5C</balsa.test.concurrency>
+    <!-- Test JVMs per module. Each takes seconds to warm up, so only modules with many tests have more. -->
     <balsa.test.forks>2</balsa.test.forks>
     <!-- Most of their code runs too rarely to be worth the slow compiler, which would take a third of their time. -->
     <balsa.test.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.test.compiler>
@@ -910,6 +910,40 @@
       </activation>
       <properties>
         <balsa.checks.skip>true</balsa.checks.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>javac</compilerId>
+                <failOnWarning>false</failOnWarning>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- For scripts/check and the shards of CI, which mark some modules (scripts/modules.sh). The others are only built, as in the profile quick. -->
+      <id>unselected</id>
+      <activation>
+        <property>
+          <name>balsa.selection</name>
+        </property>
+        <file>
+          <missing>${basedir}/target/${balsa.selection}</missing>
+        </file>
+      </activation>
+      <properties>
+        <balsa.checks.skip>true</balsa.checks.skip>
+        <skipTests>true</skipTests>
+        <skipITs>true</skipITs>
       </properties>
       <build>
         <pluginManagement>

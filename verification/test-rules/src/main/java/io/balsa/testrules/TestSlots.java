@@ -46,16 +46,26 @@ public final class TestSlots implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
-        plan.getConfigurationParameters().get(SLOTS, Integer::valueOf).ifPresent(slots -> {
-            while (!tryAcquire(slots)) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-        });
+        plan.getConfigurationParameters()
+                .get(SLOTS, setting -> count(setting, Runtime.getRuntime().availableProcessors()))
+                .ifPresent(slots -> {
+                    while (!tryAcquire(slots)) {
+                        LockSupport.parkNanos(POLL_NANOS);
+                    }
+                });
     }
 
     @Override
     public void testPlanExecutionFinished(TestPlan plan) {
         release();
+    }
+
+    /** Reads a number of slots as Surefire reads a number of forks: {@code 3}, or {@code 1.5C} per CPU. */
+    static int count(String setting, int cpus) {
+        if (!setting.endsWith("C")) {
+            return Integer.parseInt(setting);
+        }
+        return Math.max(1, (int) (Double.parseDouble(setting.substring(0, setting.length() - 1)) * cpus));
     }
 
     /** Takes one of so many slots, if one is free. */

@@ -6,8 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TestSlotsTest {
+    @ParameterizedTest
+    @CsvSource({"4, 16, 4", "1.5C, 2, 3", "1.5C, 8, 12", "0.5C, 1, 1"})
+    void theNumberOfSlotsMayDependOnTheCpus(String setting, int cpus, int slots) {
+        assertThat(TestSlots.count(setting, cpus)).isEqualTo(slots);
+    }
+
     @Test
     void aThirdClassGetsOneOfTwoSlotsOnlyAfterARelease(@TempDir Path directory) {
         Path file = directory.resolve("slots");

@@ -241,6 +241,11 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Sets the version that names the directory in the archive. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.8.0</version>

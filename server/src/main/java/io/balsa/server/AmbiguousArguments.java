@@ -1,9 +1,11 @@
 package io.balsa.server;
 
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
@@ -35,20 +37,41 @@ final class AmbiguousArguments {
         }
     }
 
-    /** Options and {@code --} must come before the other program's name, since that program may have the same ones. */
+    /** Scripts for earlier releases have options of balsa after the other program's last argument. That program may have the same ones. */
+    static Optional<String> warning(ParseResult root) {
+        ParseResult parsed = root;
+        while (parsed.hasSubcommand()) {
+            parsed = parsed.subcommand();
+        }
+        return parsed.matchedArgs().stream()
+                .dropWhile(argument -> !isForeignCommand(argument))
+                .filter(ArgSpec::isOption)
+                .findFirst()
+                .map(option -> "warning: " + ((OptionSpec) option).names()[0]
+                        + " and what follows it are options of balsa, not of the command; write the options of balsa first, then --,"
+                        + " then the command");
+    }
+
+    private static boolean isForeignCommand(ArgSpec argument) {
+        return !argument.isOption() && argument.paramLabel().equals(FOREIGN_COMMAND);
+    }
+
+    /** No option and no {@code --} may be cut out of the other program's line, and a request for help must not replace it. */
     private static void rejectOptionsInForeignCommand(ParseResult parsed) {
         List<String> command = List.of();
         boolean hasLaterOption = false;
+        boolean isSplit = false;
         for (ArgSpec argument : parsed.matchedArgs()) {
             if (argument.isOption()) {
                 hasLaterOption |= !command.isEmpty();
-            } else if (argument.paramLabel().equals(FOREIGN_COMMAND)) {
+            } else if (isForeignCommand(argument)) {
                 command = argument.originalStringValues();
+                isSplit |= hasLaterOption;
             }
         }
         List<String> typed = parsed.originalArgs();
         int afterEnd = typed.size() - typed.indexOf(END_OF_OPTIONS) - 1;
-        if (hasLaterOption || command.size() > afterEnd) {
+        if (isSplit || (hasLaterOption && parsed.isUsageHelpRequested()) || command.size() > afterEnd) {
             throw new Ambiguous(
                     parsed, "the arguments after '" + command.get(0) + "' may be meant for it or for balsa");
         }

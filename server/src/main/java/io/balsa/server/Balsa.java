@@ -133,15 +133,7 @@ public final class Balsa {
                 return ExitCode.USAGE.code();
             }
         }
-        int exitCode = commandLine(arguments).setOut(out).setErr(err).execute(arguments);
-        if (exitCode == ExitCode.OK.code() && out instanceof StandardOutput standard && standard.isInexact()) {
-            printError(
-                    err,
-                    "the command ran, but its output is not exact: a name or a value has hidden characters, such as a"
-                            + " line break, or is not UTF-8; --output json prints it exactly");
-            return ExitCode.FAILURE.code();
-        }
-        return exitCode;
+        return commandLine(arguments).setOut(out).setErr(err).execute(arguments);
     }
 
     /** The part of the tree of commands that these arguments need. */
@@ -182,6 +174,9 @@ public final class Balsa {
         @Override
         public int execute(ParseResult parsed) {
             AmbiguousArguments.reject(parsed);
+            AmbiguousArguments.warning(parsed)
+                    .ifPresent(line ->
+                            printError(parsed.commandSpec().commandLine().getErr(), line));
             return new CommandLine.RunLast().execute(parsed);
         }
 

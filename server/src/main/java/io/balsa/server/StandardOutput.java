@@ -16,7 +16,6 @@ public final class StandardOutput extends PrintWriter {
     private final Bytes bytes;
     private final BooleanSupplier isTerminal;
     private final Consumer<Runnable> whenReaderExits;
-    private volatile boolean isInexact;
 
     /**
      * @param isTerminal only called by commands whose output depends on it
@@ -64,15 +63,6 @@ public final class StandardOutput extends PrintWriter {
         } catch (IOException failure) {
             setError();
         }
-    }
-
-    /** Records that a file or a program got an escape or a placeholder instead of the data. The command then fails. */
-    public void markInexact() {
-        isInexact = true;
-    }
-
-    public boolean isInexact() {
-        return isInexact;
     }
 
     /** Runs an action when the reader of the pipe exits, even if nothing more is written. */

@@ -91,6 +91,17 @@ class AmbiguousArgumentsTest {
         assertThat(operands(parsed)).containsExactly(operands.split(" "));
     }
 
+    @Test
+    void optionsAfterTheWholeCommandWorkAsInEarlierReleasesAndAreAnnounced() {
+        String line = "lock run job ./backup /data --ttl 1m --timeout=1ms --cluster=127.0.0.1:" + LocalPorts.free();
+        ParseResult parsed = parse(List.of(line.split(" ")));
+        assertThat(operands(parsed)).containsExactly("job", "./backup", "/data");
+        assertThat(parsed.matchedOptionValue("--ttl", Duration.ZERO)).isEqualTo(Duration.ofMinutes(1));
+        Cli.Result result = Cli.run(line.split(" "));
+        assertThat(result.exitCode()).isNotEqualTo(ExitCode.USAGE.code());
+        assertThat(result.err()).startsWith("balsa: warning: --ttl and what follows it are options of balsa");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"-h", "kv --help", "kv put -h", "kv put a b --help", "lock run --ttl 1s --help"})
     void helpIsShownWhereItCannotBeAnOperand(String line) {
@@ -143,6 +154,8 @@ class AmbiguousArgumentsTest {
             assertThat(operands).as(description).containsAnyOf("-h", "--help");
         } else if (!hasOwnSyntax) {
             assertThat(found).as(description).isEqualTo(operands);
+        } else if (AmbiguousArguments.warning(parsed).isPresent()) {
+            assertThat(operands).as(description).containsSequence(found.subList(1, found.size()));
         } else if (foreign < operands.size()) {
             assertThat(operands)
                     .as(description)

@@ -1,8 +1,10 @@
 package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.server.node.ServedNode;
+import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.session.StateClient;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -11,15 +13,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A file or a pipe gets exact results, or the command fails. {@link PipesIT} has real pipes. */
+/** A file or a pipe gets whole values, and no value makes a command fail. {@link PipesIT} has real pipes. */
 @Timeout(180)
 class ExactOutputTest {
     private static final byte[] ALL_BYTES = new byte[256];
@@ -53,14 +58,18 @@ class ExactOutputTest {
     }
 
     private static Result run(String line, boolean isTerminal) {
+        return run(line, isTerminal, new ByteArrayOutputStream(), action -> {});
+    }
+
+    private static Result run(
+            String line, boolean isTerminal, ByteArrayOutputStream out, Consumer<Runnable> whenReaderExits) {
         List<String> words = new ArrayList<>(List.of(line.split(" ")));
         words.addAll(
                 line.startsWith("txn") ? 1 : 2,
                 List.of("--timeout=1m", "--cluster=" + node.node().clientAddress()));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
         int exitCode = Balsa.run(
-                new StandardOutput(out, () -> isTerminal, action -> {}),
+                new StandardOutput(out, () -> isTerminal, whenReaderExits),
                 new PrintWriter(err, true),
                 words.toArray(String[]::new));
         return new Result(exitCode, out.toByteArray(), err.toString());
@@ -75,11 +84,11 @@ class ExactOutputTest {
     }
 
     @Test
-    void aBinaryValueIsNotWrittenAsText() {
+    void aBinaryValueIsWrittenByteForByte() {
         Result result = run("kv get binary", false);
-        assertThat(result.exitCode()).isEqualTo(ExitCode.FAILURE.code());
-        assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("--raw");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).isEqualTo(ALL_BYTES);
+        assertThat(run("kv get binary", true).err()).contains("--raw");
     }
 
     @ParameterizedTest
@@ -92,21 +101,36 @@ class ExactOutputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kv list binary", "kv list lines", "kv list name --keys-only", "txn then get binary"})
-    void escapesAndPlaceholdersAreAFailureOutsideATerminal(String line) {
+    @CsvSource({
+        "kv list binary, (not text)",
+        "kv list lines, one\\ntwo",
+        "kv list name --keys-only, name\\nforged",
+        "txn then get binary, (not text)"
+    })
+    void aPipeGetsEscapesAndPlaceholdersWithoutAFailure(String line, String shown) {
         Result piped = run(line, false);
-        assertThat(piped.exitCode()).isEqualTo(ExitCode.FAILURE.code());
-        assertThat(piped.err()).contains("not exact", "--output json");
-        assertThat(run(line, true).exitCode()).isZero();
-        assertThat(run(line.replaceFirst("^txn|^kv list", "$0 --output=json"), false)
-                        .exitCode())
-                .isZero();
+        assertThat(piped.exitCode()).as(piped.err()).isZero();
+        assertThat(piped.text()).endsWith(shown + "\n");
+        assertThat(piped.err().contains("--output json")).isEqualTo(shown.contains("\\"));
     }
 
     @Test
-    void aWatchPrintsWholeValuesAndFailsAtOneThatIsNotExact() {
-        Result result = run("kv watch --prefix l", false);
-        assertThat(result.text()).contains(LONG);
-        assertThat(result.exitCode()).isEqualTo(ExitCode.FAILURE.code());
+    void aWatchPrintsWholeValuesAndContinuesAfterAnEscape() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        CompletableFuture<Runnable> readerExits = new CompletableFuture<>();
+        CompletableFuture<Result> watch = CompletableFuture.supplyAsync(
+                () -> run("kv watch --prefix l", false, out, readerExits::complete), task -> new Thread(task).start());
+        try {
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() -> out.toString(StandardCharsets.UTF_8).contains(LONG));
+            node.run("kv", "put", "later", "line\n", "--timeout=1m").succeeded();
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() -> watch.isDone()
+                            || out.toString(StandardCharsets.UTF_8).contains("line\\n"));
+        } finally {
+            readerExits.join().run();
+        }
+        assertThat(watch.join().exitCode()).isZero();
+        assertThat(watch.join().text()).contains("one\\ntwo", "line\\n");
     }
 }

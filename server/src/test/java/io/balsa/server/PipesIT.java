@@ -30,11 +30,11 @@ class PipesIT {
     }
 
     @Test
-    void aBinaryValueReachesAPipeExactlyOrNotAtAll() {
+    void aBinaryValueReachesAPipeExactly() {
         try (ServedNode node = ServedNode.alone(directory)) {
-            String script = "printf '\\377\\000\\n' | \"$@\" put key - >&2; \"$@\" get key; echo \"code $?\";"
+            String script = "printf '\\377\\000\\n' | \"$@\" put key - >&2; \"$@\" get key | od -An -tx1 | tr -d ' ';"
                     + " \"$@\" get key --raw | od -An -tx1 | tr -d ' '";
-            assertThat(run(node, script, "kv").out().lines()).containsExactly("code 1", "ff000a");
+            assertThat(run(node, script, "kv").out().lines()).containsExactly("ff000a", "ff000a");
         }
     }
 

@@ -152,6 +152,6 @@ final class KvListCommand extends ClusterCommand {
     }
 
     private String value(KeyInfo key) {
-        return output.cell(KeyJson.text(key).map(text -> text + (KeyJson.isTruncated(key) ? ELLIPSIS : "")));
+        return Output.cell(KeyJson.text(key).map(text -> text + (KeyJson.isTruncated(key) ? ELLIPSIS : "")));
     }
 }

@@ -146,6 +146,6 @@ final class KvWatchCommand extends ClusterCommand {
     }
 
     private String text(Optional<KeyValue> value) {
-        return value.map(found -> output.cell(found.value())).orElse("");
+        return value.map(found -> Output.cell(found.value())).orElse("");
     }
 }

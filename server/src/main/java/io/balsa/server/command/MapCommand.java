@@ -86,7 +86,7 @@ public final class MapCommand {
         List<List<String>> table = new ArrayList<>(List.of(List.of("KEY", "VALUE")));
         send(cluster, client -> client.entries(map)).forEach((key, values) -> {
             json.add(entry(key, values));
-            values.forEach(value -> table.add(List.of(key, output.cell(value))));
+            values.forEach(value -> table.add(List.of(key, Output.cell(value))));
         });
         output.print(Map.of("entries", json), Output.table(table));
     }

@@ -36,7 +36,6 @@ public final class Output {
             description = "Output format. json prints one object per line. Default: text.")
     private Format format = Format.TEXT;
 
-    private volatile Runnable stopWatch = () -> {};
     private volatile boolean hasNotedEscapes;
 
     private PrintWriter out() {
@@ -47,20 +46,13 @@ public final class Output {
         return command.commandLine().getErr();
     }
 
-    /** Whether a person reads the results. Only then may they be shortened or escaped without a failure of the command. */
+    /** Whether a person reads the results. Only then may they be shortened. */
     boolean isForPeople() {
         return !(out() instanceof StandardOutput standard) || standard.isTerminal();
     }
 
-    private void markInexact() {
-        if (out() instanceof StandardOutput standard && !isJson() && !standard.isTerminal()) {
-            standard.markInexact();
-        }
-    }
-
-    /** Stops a watch when its reader exits, or after a result that is not exact. {@code main} finds the exit code for both. */
+    /** Stops a watch when its reader exits. {@code main} finds the exit code. */
     void stopWatchBy(Runnable stop) {
-        stopWatch = stop;
         if (out() instanceof StandardOutput standard) {
             standard.whenUnread(stop);
         }
@@ -79,16 +71,11 @@ public final class Output {
     public void print(Map<String, ?> object, List<String> lines) {
         List<String> printable = lines.stream().map(PrintableText::of).toList();
         printExactly(object, printable);
-        if (!isJson() && !printable.equals(lines)) {
-            // Another command would take the escapes for a part of the name.
-            markInexact();
-            if (!hasNotedEscapes && isForPeople()) {
-                hasNotedEscapes = true;
-                note("hidden characters are printed as escapes; --output json has the exact text");
-            }
-        }
-        if (out() instanceof StandardOutput standard && standard.isInexact()) {
-            stopWatch.run();
+        if (!isJson() && !printable.equals(lines) && !hasNotedEscapes) {
+            // Another command would take the escapes for a part of the name. A failure would let any writer stop
+            // scripts.
+            hasNotedEscapes = true;
+            note("hidden characters are printed as escapes; --output json has the exact text");
         }
     }
 
@@ -125,15 +112,12 @@ public final class Output {
     }
 
     /** A value as a cell of a table that will be printed. */
-    String cell(byte[] value) {
+    static String cell(byte[] value) {
         return cell(KeyJson.textOf(value));
     }
 
     /** @param text empty if the value is not UTF-8 */
-    String cell(Optional<String> text) {
-        if (text.isEmpty()) {
-            markInexact();
-        }
+    static String cell(Optional<String> text) {
         return text.orElse("(not text)");
     }
 

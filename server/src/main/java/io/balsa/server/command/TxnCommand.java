@@ -102,7 +102,7 @@ public final class TxnCommand extends ClusterCommand {
         } else if (result instanceof ActionResult.Found found) {
             return List.of(
                     found.key(),
-                    found.value().map(value -> output.cell(value.value())).orElse("has no value"));
+                    found.value().map(value -> Output.cell(value.value())).orElse("has no value"));
         } else if (result instanceof ActionResult.Counted counted) {
             return List.of(counted.counter().name(), Long.toString(counted.after()));
         } else if (result instanceof ActionResult.Released released) {

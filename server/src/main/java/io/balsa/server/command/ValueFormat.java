@@ -34,10 +34,9 @@ final class ValueFormat {
         }
         boolean isExact = output.isJson()
                 || values.stream().allMatch(value -> KeyJson.textOf(value).isPresent());
-        String wayOut = "--raw prints its bytes, and --output json prints it as base64";
-        if (!isExact && !output.isForPeople()) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE, "the value is not UTF-8, so it can't be printed as text; " + wayOut);
+        if (!isExact && !output.isForPeople() && values.size() == 1) {
+            output.printRaw(values.get(0));
+            return;
         }
         output.printExactly(
                 json,
@@ -45,7 +44,8 @@ final class ValueFormat {
                         .map(value -> new String(value, StandardCharsets.UTF_8))
                         .toList());
         if (!isExact) {
-            output.note("the value is not UTF-8, so the text lacks parts of it; " + wayOut);
+            output.note(
+                    "the value is not UTF-8, so the text lacks parts of it; --raw prints its bytes, and --output json prints it as base64");
         }
     }
 }

@@ -60,7 +60,10 @@ final class AnswerWindow {
     /** Charges the response to a request, in the tier for its kind and size. */
     boolean tryTake(ClientRequest request, long bytes) {
         boolean isLarge = bytes > TieredShare.LARGE_BYTES;
-        if (RequestKind.isReserved(request)) {
+        if (request instanceof ClientRequest.SnapshotPart && taken.get() > MIN_BYTES) {
+            // Only one chunk of each backup may use the reserve. The client has requested this one ahead.
+            return tryTake(bytes);
+        } else if (RequestKind.isReserved(request)) {
             return tryTake(Tier.RESERVED, bytes);
         } else if (request.isChange()) {
             return tryTake(isLarge ? Tier.RESULT : Tier.RESERVED, bytes);

@@ -6,7 +6,6 @@ import io.balsa.raft.port.NettyVersions;
 import io.balsa.raft.port.TaskLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Queue;
@@ -131,7 +130,7 @@ public final class NetworkThreads implements AutoCloseable {
     CompletableFuture<InetAddress[]> resolve(String host) {
         CompletableFuture<InetAddress[]> addresses = new CompletableFuture<>();
         try {
-            byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
+            byte[] literal = PinnedHost.literalOf(host);
             if (literal != null) {
                 addresses.complete(new InetAddress[] {InetAddress.getByAddress(host, literal)});
             } else {

@@ -92,7 +92,7 @@ public final class Tls {
      */
     void addToDialer(ChannelPipeline pipeline, String host) {
         context.ifPresent(tls -> {
-            SslHandler handler = handler(tls.dialing(host));
+            SslHandler handler = handler(tls.dialing(PinnedHost.nameOf(host)));
             pipeline.addLast(handler).addLast(new TlsDialer(tls, handler));
         });
     }

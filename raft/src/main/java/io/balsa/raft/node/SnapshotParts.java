@@ -184,7 +184,7 @@ final class SnapshotParts {
         }
     }
 
-    /** Each client has one chunk in flight, and all of them may stall. A client that has not begun yet counts too. */
+    /** Each client has one chunk in the reserve for responses, and all of them may stall. A client that has not begun yet counts too. */
     private int nextPartBytes() {
         long clients = 1L + readers() + waitForSnapshot.size();
         for (SnapshotPartRead request : arrived) {

@@ -11,7 +11,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
@@ -165,8 +167,10 @@ public final class BackupFile {
         }
     }
 
-    /** This backup under its final name. */
-    BackupFile movedTo(Path target) {
+    /** Renames this backup atomically and durably, and replaces a file of that name. Both must be on one file system. */
+    public BackupFile moveTo(Path target) throws IOException {
+        Files.move(file, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.forceDirectory(target.toAbsolutePath().getParent());
         return new BackupFile(target, keys, origin, snapshot);
     }
 

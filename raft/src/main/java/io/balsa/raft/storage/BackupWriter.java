@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /**
  * Writes a {@link BackupFile}. The bytes go to a temporary file beside it, which gets the name of the backup when it is whole and durable.
@@ -66,11 +65,9 @@ public final class BackupWriter implements AutoCloseable {
         output.flush();
         raw.getFD().sync();
         raw.close();
-        BackupFile whole = BackupFile.open(temporary, keys);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        BackupFile whole = BackupFile.open(temporary, keys).moveTo(file);
         published = true;
-        DurableFiles.forceDirectory(file.getParent());
-        return whole.movedTo(file);
+        return whole;
     }
 
     /** Deletes the temporary file unless it was published. */

@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -70,6 +71,11 @@ public final class Cluster {
         return List.copyOf(distinct);
     }
 
+    /** The nodes that these addresses stand for now. For commands that end soon; the others keep the names, whose addresses may change. */
+    public NodeAddresses resolve() {
+        return NodeAddresses.resolve(endpoints(), timeout());
+    }
+
     /**
      * Connects to the nodes of one cluster, as the user and by the files for TLS that the options name. Each connection must be closed.
      * These are an operator's connections, for which a node has a reserve.
@@ -79,7 +85,7 @@ public final class Cluster {
     public Function<HostAndPort, NettyRaftService> connector(ServiceConnectionLimits limits, NetworkThreads threads) {
         Tls connections = Tls.open(tls.options());
         Optional<Credentials> credentials = user.credentials();
-        ClientCluster one = ClientCluster.of("", endpoints(), limits, connections, threads);
+        ClientCluster one = ClientCluster.of("", resolve().nodes(), limits, connections, threads);
         return address -> new NettyRaftService(
                 address, one, limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
     }
@@ -166,7 +172,11 @@ public final class Cluster {
 
     /** Makes a client for maps and services that need no quorum. */
     CapClient available() {
-        return CapClient.connect(addressList(), timeout(), tls.options(), user.credentials());
+        // It tries each address once, and the names remain for when their addresses have changed.
+        String all = Stream.concat(resolve().nodes().stream(), endpoints().stream())
+                .map(HostAndPort::toString)
+                .collect(Collectors.joining(","));
+        return CapClient.connect(all, timeout(), tls.options(), user.credentials());
     }
 
     /** Opens a session with the usual time to live. */
@@ -205,7 +215,9 @@ public final class Cluster {
         try (NetworkThreads threads = NetworkThreads.create("admin", 1)) {
             Function<HostAndPort, NettyRaftService> connector = connector(limits, threads);
             try (RaftClient client = RaftClient.builder()
-                    .addresses(endpoints().stream().map(HostAndPort::toString).toList())
+                    .addresses(resolve().nodes().stream()
+                            .map(HostAndPort::toString)
+                            .toList())
                     .connector(address -> connector.apply(HostAndPort.parse(address)))
                     .executor(Runnable::run)
                     .build()) {

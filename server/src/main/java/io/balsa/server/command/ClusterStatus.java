@@ -146,22 +146,33 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             Function<ClusterStatus, Collection<NodeId>> missing) {
         long sinceNanos = System.nanoTime();
         List<Answer> answers = new ArrayList<>();
-        List<HostAndPort> next = cluster.endpoints();
-        while (!next.isEmpty()) {
-            answers.addAll(ask(next.stream().map(nodes).toList()));
+        List<Answer> named = askNamed(cluster.resolve(), nodes);
+        List<Answer> latest = named;
+        while (!latest.isEmpty()) {
+            answers.addAll(latest);
             ClusterStatus view = new ClusterStatus(answers);
             Map<NodeId, HostAndPort> addresses = view.addresses();
-            next = missing.apply(view).stream()
+            latest = ask(missing.apply(view).stream()
                     .map(addresses::get)
                     .filter(address -> address != null
                             && answers.stream()
                                     .noneMatch(answer -> answer.address().equals(address)))
                     .distinct()
-                    .toList();
+                    .map(nodes)
+                    .toList());
         }
-        int named = cluster.endpoints().size();
-        ClusterStatus first = new ClusterStatus(answers.subList(0, named));
-        return first.completedBy(answers.subList(named, answers.size()), missing.apply(first), nodes, sinceNanos);
+        ClusterStatus first = new ClusterStatus(named);
+        return first.completedBy(
+                answers.subList(named.size(), answers.size()), missing.apply(first), nodes, sinceNanos);
+    }
+
+    private static List<Answer> askNamed(NodeAddresses named, Function<HostAndPort, NettyRaftService> nodes) {
+        List<Answer> answers = ask(named.nodes().stream().map(nodes).toList());
+        if (answers.stream().anyMatch(answer -> answer.status().isPresent() || answer.isDenied())) {
+            return answers;
+        }
+        List<Answer> others = ask(named.alternatives().stream().map(nodes).toList());
+        return others.stream().anyMatch(answer -> answer.status().isPresent()) ? others : answers;
     }
 
     /**

@@ -4,10 +4,10 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
+import io.balsa.server.TemporaryDirectory;
 import io.balsa.server.command.offline.TemporaryFiles;
 import io.balsa.server.config.ServerConfig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -96,7 +96,7 @@ final class NodeOptions implements AutoCloseable {
             return dataDirectory;
         }
         try {
-            temporary = Optional.of(new TemporaryFiles(Files.createTempDirectory("balsa-dev-"), output));
+            temporary = Optional.of(new TemporaryFiles(TemporaryDirectory.create("dev"), output));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,

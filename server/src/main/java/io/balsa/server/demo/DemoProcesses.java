@@ -1,13 +1,13 @@
 package io.balsa.server.demo;
 
 import io.balsa.server.ExitCode;
+import io.balsa.server.TemporaryDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,12 +19,12 @@ import java.util.TreeMap;
 final class DemoProcesses implements AutoCloseable {
     private static final int LOG_TAIL_LINES = 15;
 
-    private final Path directory;
+    private final TemporaryDirectory directory;
     // Guarded by this, as is the flag.
     private final Map<String, Process> processes = new TreeMap<>();
     private boolean isClosed;
 
-    private DemoProcesses(Path directory) {
+    private DemoProcesses(TemporaryDirectory directory) {
         this.directory = directory;
     }
 
@@ -40,7 +40,7 @@ final class DemoProcesses implements AutoCloseable {
      * @return the exit code
      */
     static int run(Terminal terminal, String passed, Demonstration demo) throws IOException, InterruptedException {
-        try (DemoProcesses processes = new DemoProcesses(Files.createTempDirectory("balsa-demo-"))) {
+        try (DemoProcesses processes = new DemoProcesses(TemporaryDirectory.create("demo"))) {
             Runtime.getRuntime().addShutdownHook(new Thread(processes::close, "demo-cleaner"));
             try {
                 DemoReport report = demo.run(processes);
@@ -63,7 +63,7 @@ final class DemoProcesses implements AutoCloseable {
     }
 
     Path directory() {
-        return directory;
+        return directory.path();
     }
 
     /** Starts a process, for the first time or again. Its standard error goes to its log. */
@@ -84,7 +84,7 @@ final class DemoProcesses implements AutoCloseable {
     }
 
     private Path logFile(String name) {
-        return directory.resolve(name + ".log");
+        return directory().resolve(name + ".log");
     }
 
     /** Ends a process at once, as {@code kill -9} does. */
@@ -120,14 +120,10 @@ final class DemoProcesses implements AutoCloseable {
         isClosed = true;
         processes.values().forEach(Process::destroyForcibly);
         processes.values().forEach(process -> process.onExit().join());
-        if (Files.exists(directory)) {
-            try (var files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException("could not delete " + directory, e);
-            }
+        try {
+            directory.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not delete " + directory(), e);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DamagedRecordException;
+import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.storage.BackupFile;
@@ -16,13 +17,16 @@ import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Cluster;
+import io.balsa.server.command.NodeAddresses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads a snapshot of a running node, part by part, and writes it to a backup. */
 final class BackupDownload {
@@ -48,14 +52,16 @@ final class BackupDownload {
     }
 
     /** Asks one node after the other until one has sent all. */
-    BackupFile to(Path file) {
+    BackupFile to(Path file) throws IOException {
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
                 .withRequestTimeoutMillis(ANSWER_MILLIS)
                 .withConnectTimeoutMillis(cluster.timeout().toMillis());
         List<String> reasons = new ArrayList<>();
         try (NetworkThreads threads = NetworkThreads.create("backup", 1)) {
             Function<HostAndPort, NettyRaftService> connector = cluster.connector(limits, threads);
-            for (HostAndPort address : cluster.endpoints()) {
+            NodeAddresses named = cluster.resolve();
+            for (HostAndPort address : Stream.concat(named.nodes().stream(), named.alternatives().stream())
+                    .toList()) {
                 try (NettyRaftService node = connector.apply(address)) {
                     return save(node, file, keys);
                 } catch (NotSentException e) {
@@ -65,15 +71,14 @@ final class BackupDownload {
                                     : address + ": " + e.getMessage());
                 }
             }
-        } catch (IOException e) {
-            throw BackupSaveCommand.unwritten(file, e);
         }
         throw new CommandFailure(ExitCode.NOT_APPLIED, "no node has sent a backup: " + String.join("; ", reasons));
     }
 
     static BackupFile save(RaftService node, Path file, EncryptionKeys keys) throws IOException, NotSentException {
         NodeStatus status = status(node);
-        ClientResponse.SnapshotPart part = ask(node, ClientRequest.SnapshotPart.FIRST);
+        ClientResponse.SnapshotPart part =
+                partOf(node.submit(ClientRequest.SnapshotPart.FIRST).join());
         BackupFile.Origin origin = new BackupFile.Origin(
                 status.clusterId(),
                 status.id().name(),
@@ -82,8 +87,9 @@ final class BackupDownload {
             long size = part.sizeBytes();
             long offset = part.data().length;
             writer.snapshot().write(part.data());
+            ChunkWindow chunks = new ChunkWindow(node, part);
             while (offset < size) {
-                part = ask(node, new ClientRequest.SnapshotPart(part.index(), offset));
+                part = partOf(chunks.next());
                 if (part.data().length == 0 || part.sizeBytes() != size) {
                     throw new NotSentException("the snapshot changed while it was sent");
                 }
@@ -99,14 +105,16 @@ final class BackupDownload {
     private static NodeStatus status(RaftService node) throws NotSentException {
         ClientResponse response = node.submit(new ClientRequest.Status()).join();
         if (response instanceof ClientResponse.Status answered) {
+            Optional<Exclusion> exclusion = answered.status().exclusion();
+            if (exclusion.isPresent()) {
+                throw new NotSentException(exclusion.get().detail());
+            }
             return answered.status();
         }
         throw new NotSentException(reasonOf(response));
     }
 
-    private static ClientResponse.SnapshotPart ask(RaftService node, ClientRequest.SnapshotPart request)
-            throws NotSentException {
-        ClientResponse response = node.submit(request).join();
+    private static ClientResponse.SnapshotPart partOf(ClientResponse response) throws NotSentException {
         if (response instanceof ClientResponse.SnapshotPart part) {
             return part;
         }

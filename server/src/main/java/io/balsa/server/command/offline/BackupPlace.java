@@ -6,6 +6,7 @@ import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
+import io.balsa.server.TemporaryDirectory;
 import io.balsa.server.command.Output;
 import io.balsa.server.demo.Terminal;
 import java.io.IOException;
@@ -30,8 +31,7 @@ final class BackupPlace implements AutoCloseable {
         this.named = named;
         this.output = output;
         try {
-            temporary =
-                    named.equals(PIPE) ? new TemporaryFiles(Files.createTempDirectory("balsa-backup-"), output) : null;
+            temporary = named.equals(PIPE) ? new TemporaryFiles(TemporaryDirectory.create("backup"), output) : null;
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE, "a temporary file cannot be written: " + FileTrouble.reasonOf(e), e);

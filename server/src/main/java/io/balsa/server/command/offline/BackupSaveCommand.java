@@ -4,6 +4,7 @@ import io.balsa.raft.storage.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
+import io.balsa.server.TemporaryDirectory;
 import io.balsa.server.command.ClusterCommand;
 import io.balsa.server.json.JsonObject;
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class BackupSaveCommand extends ClusterCommand {
         try (BackupPlace place = new BackupPlace(file, output)) {
             place.requireReader();
             requireReplaceable(place.file());
-            BackupFile saved = new BackupDownload(cluster, key.keys()).to(place.file());
+            BackupFile saved = download(place.file());
             String line = "Saved the state of cluster '" + saved.origin().clusterId() + "' up to entry "
                     + saved.metadata().index() + ", from node " + saved.origin().nodeId() + ", to ";
             if (place.isPipe()) {
@@ -50,6 +51,15 @@ final class BackupSaveCommand extends ClusterCommand {
                 output.print(json(saved), line + file + ".");
             }
             return ExitCode.OK.code();
+        }
+    }
+
+    private BackupFile download(Path target) {
+        BackupDownload download = new BackupDownload(cluster, key.keys());
+        try (TemporaryFiles temporary = new TemporaryFiles(TemporaryDirectory.beside(target, "backup"), output)) {
+            return download.to(temporary.path().resolve("backup")).moveTo(target);
+        } catch (IOException e) {
+            throw unwritten(target, e);
         }
     }
 

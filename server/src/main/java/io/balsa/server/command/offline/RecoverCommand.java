@@ -1,12 +1,10 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.storage.BackupFile;
-import io.balsa.raft.storage.PrivateFiles;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;
 import java.io.Console;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,10 +53,8 @@ public final class RecoverCommand implements Callable<Integer> {
             ask(node);
         }
         Path target = cluster.config().dataDirectory().toAbsolutePath();
-        Path state = target.resolveSibling(target.getFileName() + ".recovery");
-        try (TemporaryFiles temporary = new TemporaryFiles(state, output)) {
-            PrivateFiles.createParents(target);
-            BackupFile left = node.saveTo(temporary.path())
+        try (TemporaryFiles temporary = new TemporaryFiles(RestoredNode.temporaryBeside(target), output)) {
+            BackupFile left = node.saveTo(temporary.path().resolve("state"))
                     .orElseThrow(() -> new CommandFailure(
                             ExitCode.DATA_DIRECTORY_FOREIGN,
                             from
@@ -67,8 +63,6 @@ public final class RecoverCommand implements Callable<Integer> {
             cluster.create(left);
             output.print(cluster.json("recovered", left), cluster.lines(left));
             return ExitCode.OK.code();
-        } catch (IOException e) {
-            throw BackupSaveCommand.unwritten(target, e);
         }
     }
 

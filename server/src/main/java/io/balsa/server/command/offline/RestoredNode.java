@@ -9,6 +9,7 @@ import io.balsa.raft.storage.PrivateFiles;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
+import io.balsa.server.TemporaryDirectory;
 import io.balsa.server.command.Output;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.statemachine.FormerState;
@@ -109,14 +110,14 @@ final class RestoredNode {
         }
     }
 
-    private static Path temporaryBeside(Path target) {
+    static TemporaryDirectory temporaryBeside(Path target) {
         Path parent = target.getParent();
         try {
             PrivateFiles.createParents(target);
             // A service may own its data directory, and not the one around it.
             return Files.isWritable(parent)
-                    ? Files.createTempDirectory(parent, target.getFileName() + ".restoring-")
-                    : Files.createTempDirectory("balsa-restoring-");
+                    ? TemporaryDirectory.beside(target, "restoring")
+                    : TemporaryDirectory.create("restoring");
         } catch (IOException e) {
             throw BackupSaveCommand.unwritten(target, e);
         }

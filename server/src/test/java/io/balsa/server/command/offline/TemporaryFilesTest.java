@@ -2,6 +2,7 @@ package io.balsa.server.command.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.server.TemporaryDirectory;
 import io.balsa.server.command.Output;
 import io.balsa.server.support.JarProcess;
 import java.io.IOException;
@@ -21,22 +22,40 @@ class TemporaryFilesTest {
         private Command() {}
 
         public static void main(String[] arguments) throws IOException, InterruptedException {
-            try (TemporaryFiles files = new TemporaryFiles(Path.of(arguments[0]), new Output())) {
-                Files.writeString(Files.createDirectory(files.path()).resolve("backup"), "all values");
+            try (TemporaryFiles files =
+                    new TemporaryFiles(TemporaryDirectory.beside(Path.of(arguments[0]), "test"), new Output())) {
+                Files.writeString(files.path().resolve("backup"), "all values");
                 System.out.println("written");
                 new CountDownLatch(1).await();
             }
         }
     }
 
+    private JarProcess start(Path target) {
+        JarProcess command = JarProcess.startClass(directory, Command.class, List.of(target.toString()));
+        command.awaitLine("written"::equals);
+        return command;
+    }
+
     @Test
-    void aSignalLeavesNoValuesBehind() {
-        Path temporary = directory.resolve("temporary");
-        try (JarProcess command = JarProcess.startClass(directory, Command.class, List.of(temporary.toString()))) {
-            command.awaitLine("written"::equals);
-            assertThat(temporary).exists();
+    void aSignalLeavesNoValuesBehind(@TempDir Path parent) {
+        try (JarProcess command = start(parent.resolve("target"))) {
+            assertThat(parent).isNotEmptyDirectory();
             command.terminate();
-            assertThat(temporary).doesNotExist();
+            assertThat(parent).isEmptyDirectory();
         }
+    }
+
+    @Test
+    void theNextCommandDeletesWhatAKilledOneLeftAndNothingElse(@TempDir Path parent) throws IOException {
+        Path target = parent.resolve("target");
+        Files.createDirectory(parent.resolve("balsa-of-the-user"));
+        try (JarProcess command = start(target)) {
+            TemporaryDirectory.beside(target, "other").close();
+            assertThat(parent).isDirectoryRecursivelyContaining("glob:**/backup");
+            command.kill();
+        }
+        TemporaryDirectory.beside(target, "other").close();
+        assertThat(parent.toFile().list()).containsExactly("balsa-of-the-user");
     }
 }

@@ -1,0 +1,56 @@
+package io.balsa.server.command;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.network.PinnedHost;
+import io.balsa.raft.port.DaemonThreads;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The nodes that the addresses of {@code --cluster} stand for. One name may have an IP address for each node, as a headless Service has, and
+ * any of them may be down or without data.
+ *
+ * @param nodes the given addresses, with a name replaced by its IP addresses if it has several of the version of IP that the system prefers
+ * @param alternatives the names' addresses of the other version of IP. They mostly lead to the same nodes, or nowhere
+ */
+public record NodeAddresses(List<HostAndPort> nodes, List<HostAndPort> alternatives) {
+    /** A name that can't be resolved in time stays as it is, and its connection reports why. */
+    static NodeAddresses resolve(List<HostAndPort> given, Duration timeout) {
+        List<CompletableFuture<List<InetAddress>>> lookups =
+                given.stream().map(address -> lookUp(address.host(), timeout)).toList();
+        List<HostAndPort> nodes = new ArrayList<>();
+        List<HostAndPort> alternatives = new ArrayList<>();
+        for (int i = 0; i < given.size(); i++) {
+            List<InetAddress> found = lookups.get(i).join();
+            List<HostAndPort> preferred = new ArrayList<>();
+            for (InetAddress address : found) {
+                (address.getClass() == found.get(0).getClass() ? preferred : alternatives)
+                        .add(PinnedHost.of(given.get(i), address));
+            }
+            nodes.addAll(preferred.size() > 1 ? preferred : List.of(given.get(i)));
+        }
+        return new NodeAddresses(List.copyOf(nodes), List.copyOf(alternatives));
+    }
+
+    private static CompletableFuture<List<InetAddress>> lookUp(String host, Duration timeout) {
+        if (PinnedHost.literalOf(host) != null) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return CompletableFuture.supplyAsync(() -> lookUp(host), task -> DaemonThreads.create("balsa-lookup", task)
+                        .start())
+                .completeOnTimeout(List.of(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static List<InetAddress> lookUp(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host)).stream().distinct().toList();
+        } catch (UnknownHostException unknown) {
+            return List.of();
+        }
+    }
+}

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,10 +20,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Callbacks implements Executor {
     private static final int LEAST_THREADS = 4;
 
-    private final ForkJoinPool pool;
+    private final ExecutorService pool;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     /** Whether the pool has a task that has not begun, and will look into the queue. */
     private final AtomicBoolean isExpected = new AtomicBoolean();
+
+    /** @param pool is closed with this object */
+    Callbacks(ExecutorService pool) {
+        this.pool = pool;
+    }
 
     /** @param owner a part of the threads' names */
     Callbacks(String owner) {

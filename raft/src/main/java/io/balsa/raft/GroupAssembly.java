@@ -12,6 +12,9 @@ final class GroupAssembly<M> {
     private final GroupCalls calls;
     private final FunctionReads<M> reads;
     private final LeaderListeners leaders;
+    private final GroupMachine machine;
+    private final OpenParts parts;
+    private final String name;
 
     /**
      * @param group the name under which the other members know the group
@@ -25,13 +28,16 @@ final class GroupAssembly<M> {
         this.calls = parts.keep("calls", new GroupCalls(port, description.settings.clusterId, group));
         this.reads = new FunctionReads<>(replica.state(), replica.machine());
         this.leaders = new LeaderListeners(description.id, port.executor());
+        this.name = description.nameOf(group);
+        this.machine = new GroupMachine(name, description, reads, port.states(), leaders);
+        this.parts = parts;
     }
 
     RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {
         return node.options(options)
                 .executor(port.executor())
                 .clientAddress(port.address())
-                .stateMachine(reads)
+                .stateMachine(machine)
                 .memberCommands(new GroupMemberCommands())
                 .onRoleChange(leaders);
     }
@@ -42,8 +48,13 @@ final class GroupAssembly<M> {
      * @param node a node that is already started
      * @param close closes everything
      */
-    RaftGroup<M> begin(RaftNode node, Runnable close) {
+    RaftGroup<M> begin(RaftNode node, LeaderPriorities priorities, Runnable close) {
+        LeaderPriorities.Member member = parts.keep("handover", priorities.add(group, node));
+        parts.keep("checks", port.states().eachSecond(() -> {
+            machine.warnIfSlow();
+            member.claimIfPreferred();
+        }));
         port.clients().begin(group, node);
-        return new RaftGroup<>(node, calls, reads, leaders, description.requestTimeout, close);
+        return new RaftGroup<>(name, node, calls, reads, leaders, description.requestTimeout, close);
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientResponse;
@@ -89,6 +90,10 @@ final class GroupCalls implements AutoCloseable {
     /** Changes the members. The future completes when the change is in effect. */
     CompletableFuture<Void> changeMembers(MembershipChange change, Duration timeout) {
         return memberChanges.change(change, timeout);
+    }
+
+    CompletableFuture<Void> transferLeadership(NodeId voter, Duration timeout) {
+        return memberChanges.transferLeadership(voter, timeout);
     }
 
     private void seen(long index) {

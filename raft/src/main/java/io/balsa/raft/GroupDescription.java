@@ -28,6 +28,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     final NodeSettings settings;
     Optional<TlsOptions> tls = Optional.empty();
     Duration requestTimeout = Duration.ofSeconds(10);
+    boolean hasQuickState;
     private Optional<Executor> executor = Optional.empty();
     private UnaryOperator<RaftOptions.Builder> options = UnaryOperator.identity();
 
@@ -37,6 +38,12 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     }
 
     abstract B self();
+
+    /** This node's member of a group, in messages. */
+    abstract String nameOf(String group);
+
+    /** What to do if the data of a member is corrupt. */
+    abstract String wayOut();
 
     /**
      * Adds a member. This node must be among the members. All members must get the same list.
@@ -95,6 +102,28 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      */
     public B encryption(EncryptionKeys keys) {
         settings.encryption = Objects.requireNonNull(keys, "keys");
+        return self();
+    }
+
+    /**
+     * Like {@link #encryption(EncryptionKeys)}, which a named module can't call.
+     *
+     * @param key encrypts new data: 64 hexadecimal digits, as {@code openssl rand -hex 32} prints them
+     * @param earlierKeys those that older data may still need
+     * @throws IllegalArgumentException if a key is malformed or given twice
+     */
+    public B encryption(String key, String... earlierKeys) {
+        return encryption(EncryptionKeys.parse(key, earlierKeys));
+    }
+
+    /**
+     * Says that every call to the state, and every function that reads it, takes microseconds and never blocks. They then run on the node's own
+     * thread or on the reading one, which saves two thread switches per call. Default: other threads call the state.
+     *
+     * <p>A call that is slow nevertheless delays heartbeats and votes, with {@link RaftGroups} also those of other groups, and can cause an election.
+     */
+    public B quickState() {
+        hasQuickState = true;
         return self();
     }
 

@@ -31,6 +31,11 @@ final class GroupMemberCommands implements MemberCommands {
     }
 
     @Override
+    public Optional<String> restoreAll() {
+        return Optional.empty();
+    }
+
+    @Override
     public String wayBack(NodeId member) {
         return "add the machine under a new id, with an empty data directory: " + addAny();
     }

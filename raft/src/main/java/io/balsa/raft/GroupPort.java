@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  * @param tls of the connections to and from the other members
  * @param executor calls the application's listeners
  * @param answers completes the futures of calls
+ * @param states calls the states of the groups
  */
 record GroupPort(
         String address,
@@ -32,7 +33,8 @@ record GroupPort(
         NetworkThreads threads,
         Executor executor,
         Executor answers,
-        Timer timer) {
+        Timer timer,
+        StateThreads states) {
     /**
      * @param beforeSync see {@link GroupDescription#answers}
      * @param parts closes everything that is opened here
@@ -58,6 +60,7 @@ record GroupPort(
                 threads,
                 callbacks,
                 description.answers(threads, beforeSync, callbacks),
-                parts.keep("timer", new ThreadTimer("balsa-timer-" + description.id)));
+                parts.keep("timer", new ThreadTimer("balsa-timer-" + description.id)),
+                parts.keep("state threads", new StateThreads(description.id)));
     }
 }

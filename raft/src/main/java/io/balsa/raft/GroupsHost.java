@@ -52,6 +52,7 @@ final class GroupsHost implements AutoCloseable {
     private final NettyGroupTransports transports;
     private final RaftHost host;
     private final GroupBootstraps bootstraps;
+    private final LeaderPriorities priorities;
 
     /** The log on disk that all groups share; empty if everything is kept in memory. */
     private final Optional<SharedGroupLogs> logs;
@@ -81,6 +82,7 @@ final class GroupsHost implements AutoCloseable {
                         port.tls(),
                         threads));
         transports.serve(port.clients());
+        priorities = LeaderPriorities.over(transports.memberMessages(), options);
         transports.setMemberCommands(new GroupMemberCommands());
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
         // here.
@@ -162,7 +164,7 @@ final class GroupsHost implements AutoCloseable {
         own.release(storage::owns);
         own.keep("node", () -> host.stop(group));
         own.keep("clients", () -> port.clients().end(group));
-        return assembly.begin(node, () -> end(group, own));
+        return assembly.begin(node, priorities, () -> end(group, own));
     }
 
     private Optional<Path> directoryOf(String group) {
@@ -218,7 +220,9 @@ final class GroupsHost implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        endAll();
-        parts.close();
+        RaftGroup.closeUninterrupted(() -> {
+            endAll();
+            parts.close();
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.node.RoleListener;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells an application which member leads. It calls the listeners on the executor, one at a time and in order. */
+/** Tells an application which member leads, and who the members are. It calls the listeners on the executor, one at a time and in order. */
 final class LeaderListeners implements RoleListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderListeners.class);
 
@@ -20,7 +21,22 @@ final class LeaderListeners implements RoleListener {
     private final Executor executor;
     // Guarded by this object's monitor. Only tasks of the executor use that lock.
     private final List<Consumer<? super Optional<NodeId>>> listeners = new ArrayList<>();
+    private final List<LeadershipListener> leadershipListeners = new ArrayList<>();
+    private final List<Consumer<? super Configuration>> memberListeners = new ArrayList<>();
     private Optional<NodeId> leader = Optional.empty();
+    private long term;
+    private boolean hasEnded;
+
+    /** The leadership of this member that the listeners know of; 0 for none. */
+    private long fencingToken;
+
+    private Configuration members = Configuration.EMPTY;
+
+    // Written by the thread that applies entries, which must not wait for a listener.
+    private volatile AppliedTerm applied = new AppliedTerm(0, 0);
+    private volatile Configuration appliedMembers = Configuration.EMPTY;
+
+    private record AppliedTerm(long term, long firstIndex) {}
 
     LeaderListeners(NodeId self, Executor executor) {
         this.self = self;
@@ -33,11 +49,36 @@ final class LeaderListeners implements RoleListener {
      * @throws IllegalStateException if the executor has ended
      */
     void add(Consumer<? super Optional<NodeId>> listener) {
+        register(() -> {
+            listeners.add(listener);
+            tell(() -> listener.accept(leader));
+        });
+    }
+
+    /** Like {@link #add}. It is called at once if this member leads. */
+    void addForLeadership(LeadershipListener listener) {
+        register(() -> {
+            leadershipListeners.add(listener);
+            if (fencingToken > 0) {
+                tell(() -> listener.started(fencingToken));
+            }
+        });
+    }
+
+    /** Like {@link #add}. Its first call has the present members. */
+    void addForMembers(Consumer<? super Configuration> listener) {
+        register(() -> {
+            updateMembers();
+            memberListeners.add(listener);
+            tell(() -> listener.accept(members));
+        });
+    }
+
+    private void register(Runnable registration) {
         try {
             executor.execute(() -> {
                 synchronized (this) {
-                    listeners.add(listener);
-                    tell(listener);
+                    registration.run();
                 }
             });
         } catch (RejectedExecutionException rejected) {
@@ -47,19 +88,88 @@ final class LeaderListeners implements RoleListener {
 
     @Override
     public synchronized void onRoleChange(Ready.RoleChange change) {
-        if (!leader.equals(change.leader())) {
-            leader = change.leader();
-            // A copy, because a listener may add another one.
-            List.copyOf(listeners).forEach(this::tell);
+        if (!hasEnded) {
+            term = change.term();
+            setLeader(change.leader());
         }
     }
 
-    private void tell(Consumer<? super Optional<NodeId>> listener) {
+    /** See {@link io.balsa.raft.hosted.HostedMachine#onTerm}. */
+    void termApplied(long appliedTerm, long firstIndex) {
+        applied = new AppliedTerm(appliedTerm, firstIndex);
+        later(this::updateLeadership);
+    }
+
+    /** See {@link io.balsa.raft.hosted.HostedMachine#onMembers}. */
+    void membersApplied(Configuration now) {
+        appliedMembers = now;
+        later(this::updateMembers);
+    }
+
+    /** The node has halted or was closed, and knows no leader from now on. */
+    void end() {
+        Runnable end = () -> {
+            hasEnded = true;
+            setLeader(Optional.empty());
+        };
+        if (!later(end)) {
+            synchronized (this) {
+                end.run();
+            }
+        }
+    }
+
+    /** Returns false if the executor has ended. */
+    private boolean later(Runnable update) {
         try {
-            listener.accept(leader);
+            register(update);
+            return true;
+        } catch (IllegalStateException closed) {
+            return false;
+        }
+    }
+
+    private void setLeader(Optional<NodeId> now) {
+        boolean isNew = !leader.equals(now);
+        leader = now;
+        updateLeadership();
+        if (isNew) {
+            tellAll(listeners, listener -> listener.accept(leader));
+        }
+    }
+
+    private void updateLeadership() {
+        AppliedTerm reached = applied;
+        long token = leader.equals(Optional.of(self)) && reached.term() == term ? reached.firstIndex() : 0;
+        if (fencingToken > 0 && fencingToken != token) {
+            fencingToken = 0;
+            tellAll(leadershipListeners, LeadershipListener::stopped);
+        }
+        if (fencingToken != token && !hasEnded) {
+            fencingToken = token;
+            tellAll(leadershipListeners, listener -> listener.started(token));
+        }
+    }
+
+    private void updateMembers() {
+        Configuration now = appliedMembers;
+        if (!members.equals(now)) {
+            members = now;
+            tellAll(memberListeners, listener -> listener.accept(now));
+        }
+    }
+
+    private <L> void tellAll(List<L> those, Consumer<L> call) {
+        // A copy, because a listener may add another one.
+        List.copyOf(those).forEach(listener -> tell(() -> call.accept(listener)));
+    }
+
+    private void tell(Runnable call) {
+        try {
+            call.run();
         } catch (Throwable failure) {
             // The other listeners must be called even after an error, such as a failed assertion.
-            LOG.warn("a listener failed when it heard that the leader is {}", leader, failure);
+            LOG.warn("a listener of node {} failed; the leader is {}", self, leader, failure);
         }
     }
 }

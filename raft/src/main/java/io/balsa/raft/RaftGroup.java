@@ -7,6 +7,7 @@ import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NettyTransport;
@@ -17,6 +18,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.port.Transport;
 import java.time.Duration;
 import java.util.Map;
@@ -25,10 +27,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One member of a group that replicates the state of an application. Each member has a copy of the state in memory and
@@ -44,6 +49,8 @@ import java.util.function.UnaryOperator;
  * @param <M> the type of the state
  */
 public final class RaftGroup<M> implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
+
     private final RaftNode node;
     private final GroupCalls calls;
     private final FunctionReads<M> reads;
@@ -53,6 +60,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     private final CompletableFuture<Void> halted;
 
     RaftGroup(
+            String name,
             RaftNode node,
             GroupCalls calls,
             FunctionReads<M> reads,
@@ -67,7 +75,9 @@ public final class RaftGroup<M> implements AutoCloseable {
         this.closeAll = closeAll;
         // The future completes only after all calls know of the halt.
         this.halted = node.halted().whenComplete((end, failure) -> {
+            leaders.end();
             if (failure != null) {
+                LOG.error("{} has halted, and serves no more calls: {}", name, describe(failure));
                 calls.end("node " + node.id() + " halted: " + describe(failure));
             }
         });
@@ -125,10 +135,9 @@ public final class RaftGroup<M> implements AutoCloseable {
      * Runs a function on this member's copy of the state. No command is applied while it runs, so it never sees a
      * command that is applied in part.
      *
-     * <p>The function must be quick and must not block: commands and heartbeats may wait for it. It must not change the
+     * <p>The commands and reads of this member wait for the function, so it should be quick. It must not change the
      * state, because the other members would not make the same change. It must return values or copies, not parts of
-     * the state that later commands change. It may run more than once. It runs on a thread of the node or on the
-     * calling thread.
+     * the state that later commands change. It may run more than once. It runs on a thread of Balsa; with {@link Builder#quickState}, perhaps on the calling one.
      *
      * @param consistency {@link ReadConsistency#LINEARIZABLE} sees every command that was answered before this call, to
      *     any client of any member; this needs a leader. {@link ReadConsistency#SESSION} sees every command and read
@@ -164,13 +173,39 @@ public final class RaftGroup<M> implements AutoCloseable {
 
     /**
      * Adds a listener for changes of the leader. It is called with the present leader first, then after each change,
-     * and with an empty value while there is no leader. The calls do not overlap, so the latest one counts.
+     * and with an empty value while there is no leader, and when this member halts or is closed.
+     * The calls do not overlap, so the latest one counts.
      *
      * <p>A leader that has lost its connections may believe for a moment that it still leads after another one has been
      * elected.
      */
     public void onLeaderChange(Consumer<? super Optional<NodeId>> listener) {
         leaders.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Adds a listener for the times in which this member leads. Unlike {@link #onLeaderChange}, it starts only once the state has applied all
+     * commands of earlier leaders. If that is the case already, it is called at once.
+     */
+    public void onLeadership(LeadershipListener listener) {
+        leaders.addForLeadership(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Adds a listener for committed changes of the members. It is called with the members as of the last applied command first, and then after
+     * each change, also while a restarted member replays its log. The calls do not overlap, and changes in quick succession may come as one.
+     */
+    public void onMembersChange(Consumer<? super Configuration> listener) {
+        leaders.addForMembers(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Transfers the leadership to a voter, from any member. Commands wait meanwhile. A member with a higher election priority takes it back.
+     *
+     * @return completes when the former leader has stepped down for that voter's election. It fails like {@link #changeMembers}
+     */
+    public CompletableFuture<Void> transferLeadership(NodeId voter) {
+        return calls.transferLeadership(Objects.requireNonNull(voter, "voter"), requestTimeout);
     }
 
     /**
@@ -223,12 +258,25 @@ public final class RaftGroup<M> implements AutoCloseable {
 
     /**
      * Stops this member. A leader first transfers its leadership. Calls that are under way fail, and their exceptions
-     * say what is known about them. If that matters, wait for their futures before you call this method. Closing twice
-     * does nothing.
+     * say what is known about them. If that matters, wait for their futures before you call this method. Closing twice does nothing.
+     *
+     * <p>No call to the state begins after this method has returned. It waits up to 30 s for one that is running, also on an interrupted thread.
      */
     @Override
     public void close() {
-        closeAll.run();
+        closeUninterrupted(closeAll);
+    }
+
+    /** An interrupt that came earlier must not skip the waits: the application closes its own resources next. */
+    static void closeUninterrupted(Runnable close) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            close.run();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /**
@@ -254,6 +302,16 @@ public final class RaftGroup<M> implements AutoCloseable {
             return this;
         }
 
+        @Override
+        String nameOf(String group) {
+            return "node " + id;
+        }
+
+        @Override
+        String wayOut() {
+            return "move this member's data directory aside, and start it again; awaitReady then says how it rejoins";
+        }
+
         /**
          * The state to replicate.
          *
@@ -275,8 +333,8 @@ public final class RaftGroup<M> implements AutoCloseable {
 
         /**
          * Says that the continuations of your futures are usually quick. Answers that come on the node's own thread then complete their futures there,
-         * between its other work. Default: other threads do that, and the change of thread takes time. So chains of commands run up to
-         * twice as fast with this setting.
+         * between its other work. Default: other threads do that, and the change of thread takes time. So chains of commands run
+         * faster with this setting, most of all together with {@link #quickState}.
          *
          * <p>A continuation may still block. Each time, the node stands still for 5 to 10 ms, until another thread goes on with its work. Other answers and
          * the listeners keep the {@link #executor}, which must have threads of its own. With Netty 4.1 this setting has no effect.
@@ -288,9 +346,23 @@ public final class RaftGroup<M> implements AutoCloseable {
 
         @Override
         Executor answers(NetworkThreads threads, Consumer<Runnable> beforeSync, Executor callbacks) {
-            return settings.quickContinuations
-                    ? threads.callbacks(callbacks)
-                    : super.answers(threads, beforeSync, callbacks);
+            if (!settings.quickContinuations) {
+                return super.answers(threads, beforeSync, callbacks);
+            }
+            Executor quick = threads.callbacks(callbacks);
+            TaskLoop loop = threads.taskLoop();
+            return answer -> {
+                try {
+                    if (StateThreads.isCurrent()) {
+                        // It changes threads anyway, and the next command of a chain is then where the node needs it.
+                        loop.execute(() -> quick.execute(answer));
+                        return;
+                    }
+                } catch (RejectedExecutionException hasEnded) {
+                    LOG.debug("the thread of node {} has ended", id, hasEnded);
+                }
+                quick.execute(answer);
+            };
         }
 
         // This method is the only one that sets the field of that type.
@@ -302,12 +374,13 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
-         * Starts the member. Returns at once, even if the other members have not started; see {@link
-         * RaftGroup#awaitReady}.
+         * Starts the member. It first restores the state from this member's latest snapshot, on the calling thread, however long that takes. It
+         * does not wait for the other members; see {@link RaftGroup#awaitReady}.
          *
          * @throws IllegalArgumentException if a setting is wrong; the message names it
          * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is in use, is damaged, or belongs
          *     to another node
+         * @throws io.balsa.raft.port.StorageException if the log or the snapshot is corrupt, or the state can't be restored
          * @throws java.io.UncheckedIOException if the node can't listen on its address
          */
         public RaftGroup<M> start() {
@@ -331,10 +404,11 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupAssembly<M> assembly = new GroupAssembly<>(this, port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
             connections.serve(port.clients());
+            LeaderPriorities priorities = LeaderPriorities.over(connections.memberMessages(), options);
             connections.setMemberCommands(new GroupMemberCommands());
             RaftNode node =
                     parts.start(builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
-            return assembly.begin(node, parts::close);
+            return assembly.begin(node, priorities, parts::close);
         }
     }
 }

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 /**
  * Many groups in one process. They share a few threads, one port, one connection to each other process for Raft, and
- * one log on disk, so that one sync covers all of them. Each group has its own state and leader, and halts or closes
- * without the others. Thread-safe.
+ * one log on disk, so that one sync covers all of them. Each group has its own state and leader. One whose state is slow or blocks, or
+ * that halts or closes, holds up no other. Thread-safe.
  *
  * <p>If the leader of a group is in another process, that group also has a connection for the commands of this process.
  * The connection is closed after a minute without commands. A process accepts at most 4,096 such connections.
@@ -34,7 +34,8 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
-     * Starts this process's member of a group. The other processes start the same group, in any order.
+     * Starts this process's member of a group. The other processes start the same group, in any order. Like {@link
+     * RaftGroup.Builder#start}, it restores the state on the calling thread.
      *
      * <p>A group without data bootstraps with the members of the builder, once all of them have consented. A host consents only if it has the
      * same initial members for this group. Otherwise the group waits, and {@link RaftGroup#awaitReady} names that host.
@@ -75,6 +76,16 @@ public final class RaftGroups implements AutoCloseable {
         @Override
         Builder self() {
             return this;
+        }
+
+        @Override
+        String nameOf(String group) {
+            return "group '" + group + "' of node " + id;
+        }
+
+        @Override
+        String wayOut() {
+            return "leave the data directory in place, since the other groups need it. Remove this member from this group with changeMembers on another host, and add a different host instead";
         }
 
         /**

@@ -33,7 +33,8 @@ public interface ReplicatedState {
     byte[] apply(byte[] command);
 
     /**
-     * Writes the whole state as a snapshot. Balsa calls this from time to time. It can then delete old commands from
+     * Writes the whole state as a snapshot, and must not change it. Each member calls this from time to time.
+     * It can then delete old commands from
      * the log, and a new member need not apply them all.
      *
      * <p>Everything that this method writes is in the snapshot; there is no buffer to flush. Write the number of parts
@@ -62,9 +63,9 @@ public interface ReplicatedState {
     void readState(DataInput input) throws IOException;
 
     /**
-     * Tells the state the time and the index, if it needs them. Called before each command, after {@link #readState},
-     * and when the deadline of {@link #nextDeadlineMillis} is due. Like {@link #apply}, it may change the state, and
-     * the same rules hold.
+     * Tells the state the time and the index, if it needs them. Called once for each entry of the log, on every member: before each
+     * command, when the deadline of {@link #nextDeadlineMillis} is due, and when the leader or the members change. Like {@link #apply}, it may
+     * change the state, and the same rules hold. It is not called for a restored snapshot, so write what the state keeps of its arguments.
      *
      * @param index the index in the log. It is larger at each call, so it can serve as a fencing token
      * @param timeMillis the group's own time in milliseconds, the same on every member. It begins near 0 with the
@@ -75,7 +76,7 @@ public interface ReplicatedState {
 
     /**
      * The next time at which the state has something to do, such as to expire an item, in the time of {@link #advance}.
-     * Called after each command.
+     * It must not change the state, because members call it at different moments.
      *
      * @return the time in milliseconds; {@link StateMachine#NO_DEADLINE} for never
      */

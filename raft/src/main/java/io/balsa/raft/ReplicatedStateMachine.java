@@ -132,11 +132,10 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             }
             throw new IllegalStateException(
                     state.getClass().getSimpleName() + ".readState failed on the state at index " + index
-                            + ", although the stored bytes are intact. Let it read everything that writeState writes, also in earlier versions: "
+                            + ", although the stored bytes are intact. Remove the cause; it must read everything that writeState writes, also in earlier versions: "
                             + failure,
                     failure);
         }
-        state.advance(index, timeMillis);
     }
 
     /** Fails if bytes are left. A state that leaves out a part would differ from the other members from then on. */

@@ -36,6 +36,7 @@ class ArchitectureTest {
     private static final String CORE = ROOT + ".core";
     private static final String PORT = ROOT + ".port";
     private static final String THREADS = ROOT + ".threads";
+    private static final String HOSTED = ROOT + ".hosted";
     private static final String NODE = ROOT + ".node";
     private static final String CLIENT = ROOT + ".client";
     private static final String ADAPTER = ROOT + ".adapter";
@@ -96,7 +97,10 @@ class ArchitectureTest {
     static final ArchRule THREADS_KNOW_ONLY_PORT = ours(THREADS, PORT, THREADS);
 
     @ArchTest
-    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, THREADS, NODE);
+    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, THREADS, HOSTED, NODE);
+
+    @ArchTest
+    static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, THREADS, HOSTED);
 
     @ArchTest
     static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, CLIENT);

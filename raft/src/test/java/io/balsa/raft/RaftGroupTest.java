@@ -12,8 +12,6 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ReadConsistency;
-import io.balsa.raft.storage.EncryptionKey;
-import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TestCertificates;
 import java.io.EOFException;
 import java.io.UncheckedIOException;
@@ -257,13 +255,13 @@ class RaftGroupTest {
     @Tag("slow")
     void quickContinuationsMayWaitInEachMemberOfAnEncryptedGroup() throws Exception {
         TestCertificates certificates = TestCertificates.create(data, "authority");
-        EncryptionKeys keys = EncryptionKeys.of(EncryptionKey.parse("%064x".formatted(1)));
+
         Members members = new Members("n1", "n2");
         List<RaftGroup<Words>> groups = new ArrayList<>();
         for (String id : members.addresses.keySet()) {
             groups.add(start(members.builder(id, data)
                     .tls(certificates.node(id))
-                    .encryption(keys)
+                    .encryption("%064x".formatted(1))
                     .state(Words::new)
                     .quickContinuations()));
         }

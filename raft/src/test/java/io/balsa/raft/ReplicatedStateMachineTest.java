@@ -3,6 +3,8 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -78,6 +80,19 @@ class ReplicatedStateMachineTest {
     }
 
     /** If such an error halted the node, it would halt every member whenever a snapshot is due. */
+    /** Only one member restores the snapshot, so a call there would change only its copy. */
+    @Test
+    void aRestoreDoesNotAdvanceTheStateAgain() throws IOException {
+        ReplicatedStateMachine<Words> first = new ReplicatedStateMachine<>(Words::new);
+        first.apply(new LogEntry(20, 1, EntryType.COMMAND, 5, Words.command("tea=3")));
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        first.cutSnapshot().writeTo(snapshot);
+        ReplicatedStateMachine<Words> second = new ReplicatedStateMachine<>(Words::new);
+        second.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+        assertThat(second.state().index).isZero();
+        assertThat(second.cutSnapshot().index()).isEqualTo(20);
+    }
+
     @Test
     void anErrorOfWriteStateFailsOnlyTheSnapshot() {
         assertThatThrownBy(() -> write(Numbers.FAILS, 0))

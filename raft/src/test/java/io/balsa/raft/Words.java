@@ -30,7 +30,7 @@ final class Words implements ReplicatedState {
     IOException readFailure;
 
     private long deadlineMillis = StateMachine.NO_DEADLINE;
-    long index;
+    volatile long index;
     long timeMillis;
 
     static byte[] command(String text) {

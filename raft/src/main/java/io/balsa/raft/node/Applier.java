@@ -1,6 +1,8 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.CommandFailedException;
@@ -68,6 +70,10 @@ final class Applier implements Task {
             AtomicLongFieldUpdater.newUpdater(Applier.class, "nextDeadlineMillis");
 
     private final StateMachine stateMachine;
+
+    /** The same object if it runs an application's code; otherwise null. */
+    private final HostedMachine hosted;
+
     private final SnapshotTaker snapshots;
     private final AppendedProposals proposals;
     private final Clock clock;
@@ -94,6 +100,8 @@ final class Applier implements Task {
     /** How many reads wait for their index or their turn, or are parked. */
     private volatile int waitingReads;
 
+    private volatile boolean stopping;
+
     /** The rest of a batch. */
     private List<LogEntry> unapplied = List.of();
 
@@ -117,6 +125,7 @@ final class Applier implements Task {
             Signal wakeup,
             Signal driver) {
         this.stateMachine = stateMachine;
+        this.hosted = stateMachine instanceof HostedMachine ofApplication ? ofApplication : null;
         this.lastApplied = appliedIndex;
         this.snapshots = snapshots;
         this.proposals = proposals;
@@ -130,6 +139,7 @@ final class Applier implements Task {
         this.byDeadline = new TreeSet<>(Comparator.<ReadRequest>comparingLong(read -> read.remainingNanos(startNanos))
                 .thenComparingLong(Request::arrival));
         this.nextDeadlineMillis = stateMachine.nextDeadlineMillis();
+        tellMembers();
     }
 
     /** Adds committed entries. By the driver only, in order. */
@@ -177,12 +187,15 @@ final class Applier implements Task {
      * @return false if it was not served
      */
     boolean tryServe(ReadRequest read) {
+        if (hosted != null && !hosted.isQuick()) {
+            return false;
+        }
         if (read.atIndex() > lastApplied || !gate.tryEnter()) {
             return false;
         }
         boolean isParked = false;
         try {
-            if (hasEnded) {
+            if (hasEnded || stopping) {
                 return false;
             }
             isParked = !serveNow(read);
@@ -208,6 +221,11 @@ final class Applier implements Task {
         }
     }
 
+    /** Ends the current turn after the entry that is being applied, since the node stops. From any thread. */
+    void stop() {
+        stopping = true;
+    }
+
     /** The last applied entry. */
     long lastApplied() {
         return lastApplied;
@@ -225,7 +243,7 @@ final class Applier implements Task {
 
     @Override
     public int doWork() {
-        if (!gate.enterOrComeNext()) {
+        if (stopping || !gate.enterOrComeNext()) {
             return 0;
         }
         boolean hasFailed = true;
@@ -294,7 +312,7 @@ final class Applier implements Task {
 
     /** A snapshot that has become due is cut at the beginning of the next turn, which {@link #mayTakeLong} announces. */
     private boolean mayGoOn() {
-        return unapplied.isEmpty() && !snapshots.isDue();
+        return unapplied.isEmpty() && !snapshots.isDue() && !stopping;
     }
 
     @Override
@@ -378,7 +396,7 @@ final class Applier implements Task {
 
     private int applyEach(List<LogEntry> entries) {
         int count = 0;
-        while (count < entries.size() && !snapshots.isDue() && !snapshots.holdsEntries()) {
+        while (count < entries.size() && !stopping && !snapshots.isDue() && !snapshots.holdsEntries()) {
             LogEntry entry = entries.get(count);
             byte[] result = apply(entry);
             publish(entry.index());
@@ -386,10 +404,28 @@ final class Applier implements Task {
             answerReplied();
             serveReached();
             snapshots.applied(entry);
+            tellProgress(entry);
             proposals.tellIfMany();
             count++;
         }
         return count;
+    }
+
+    private void tellProgress(LogEntry applied) {
+        if (hosted == null) {
+            return;
+        }
+        if (applied.type() == EntryType.NO_OP) {
+            hosted.onTerm(applied.term(), applied.index());
+        } else if (applied.type() == EntryType.CONFIGURATION) {
+            tellMembers();
+        }
+    }
+
+    private void tellMembers() {
+        if (hosted != null) {
+            hosted.onMembers(snapshots.configuration());
+        }
     }
 
     /** The state machine asks parked reads again after it was restored. */
@@ -398,6 +434,7 @@ final class Applier implements Task {
         appliedNanos = clock.nanoTime();
         publish(snapshot.metadata().index());
         snapshots.restored(snapshot.metadata());
+        tellMembers();
         snapshot.settled();
         answerReplied();
         serveReached();

@@ -42,6 +42,10 @@ final class ExclusionTexts {
                 + " it then begins a new, empty cluster";
     }
 
+    private String restoreAll(String introduction) {
+        return commands.restoreAll().map(command -> introduction + command).orElse("");
+    }
+
     /** A server that the others refuse. */
     Exclusion of(Refusal.Kind kind) {
         String refused =
@@ -58,8 +62,10 @@ final class ExclusionTexts {
                 new Exclusion(
                         Exclusion.Reason.REFUSED,
                         refused + "not the one that they know by that name, for it was wiped, copied or exchanged;"
-                                + " stop this node, and start it with the right directory; if most nodes have lost theirs,"
-                                + " make those of all from a copy that is left: balsa data restore; if only this one is lost, "
+                                + " stop this node, and start it with the right directory"
+                                + restoreAll(
+                                        "; if most nodes have lost theirs, make those of all from a copy that is left: ")
+                                + "; if only this one is lost, "
                                 + wayBack);
             case DIVIDED_DIRECTORY ->
                 new Exclusion(
@@ -72,8 +78,8 @@ final class ExclusionTexts {
                         Exclusion.Reason.REFUSED,
                         refused + "an old copy, or one of two, for they have met a later state of it, and what the node"
                                 + " promised since is missing here; stop this node, and start it with the latest"
-                                + " directory; to restore the whole cluster from a copy, use balsa data restore;"
-                                + " if only this directory is lost, or the latest is refused as well, "
+                                + " directory" + restoreAll("; to restore the whole cluster from a copy, use ")
+                                + "; if only this directory is lost, or the latest is refused as well, "
                                 + wayBack);
         };
     }

@@ -7,6 +7,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Identification;
@@ -15,6 +16,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
 import io.balsa.raft.threads.TaskKind;
+import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ final class NodeMachinery {
     final LeaderHistory leaders;
 
     private final NodeDescription node;
+    private final TaskRunner runner;
     private final MemoryLimits limits;
     private final Optional<SnapshotMetadata> restored;
     private final Configuration initialMembers;
@@ -48,6 +51,7 @@ final class NodeMachinery {
     /** @param onExcluded called when the node takes no part in its group any more; must not block */
     NodeMachinery(NodeDescription node, NodeLife life, Consumer<Exclusion> onExcluded) {
         this.node = node;
+        runner = node.stateMachine instanceof HostedMachine hosted ? hosted.threads(node.taskRunner) : node.taskRunner;
         RaftOptions options = node.options;
         limits = node.memory.map(budget -> MemoryLimits.of(options, budget)).orElseGet(() -> MemoryLimits.of(options));
         restored = Recovery.recover(node.snapshots, node.log, node.stateMachine);
@@ -137,7 +141,7 @@ final class NodeMachinery {
     }
 
     private TaskSlot slot(String role, TaskKind kind) {
-        return node.taskRunner.slot("balsa-" + role + "-" + node.id, kind);
+        return runner.slot("balsa-" + role + "-" + node.id, kind);
     }
 
     private Applier newApplier(AppendedProposals proposals, TaskSlot slot, TaskSlot driverSlot) {

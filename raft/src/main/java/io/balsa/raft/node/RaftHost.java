@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
 
 /**
@@ -52,6 +54,9 @@ public final class RaftHost implements AutoCloseable {
     /** One for each shared log; usually there is only one. */
     private final Map<GroupLogs, GroupSync> groupSyncs = new ConcurrentHashMap<>();
 
+    /** Shared by the groups that start, since restoring one state may take long and must not hold up the others. */
+    private final ReadWriteLock life = new ReentrantReadWriteLock();
+
     private boolean closed;
 
     /** @param transports owned and closed by the host */
@@ -76,7 +81,16 @@ public final class RaftHost implements AutoCloseable {
      * @param description adds the parts of this group to the node: storages, state machine, members and options
      * @return the started node
      */
-    public synchronized RaftNode start(String group, UnaryOperator<RaftNode.Builder> description) {
+    public RaftNode start(String group, UnaryOperator<RaftNode.Builder> description) {
+        life.readLock().lock();
+        try {
+            return startNode(group, description);
+        } finally {
+            life.readLock().unlock();
+        }
+    }
+
+    private RaftNode startNode(String group, UnaryOperator<RaftNode.Builder> description) {
         if (closed) {
             throw new IllegalStateException("host " + id + " is closed");
         }
@@ -131,7 +145,12 @@ public final class RaftHost implements AutoCloseable {
     /** Stops all nodes, then the threads and the network. Closing twice does nothing. */
     @Override
     public synchronized void close() {
-        closed = true;
+        life.writeLock().lock();
+        try {
+            closed = true;
+        } finally {
+            life.writeLock().unlock();
+        }
         List<String> groups = new ArrayList<>(nodes.keySet());
         groups.forEach(this::stop);
         runner.close();

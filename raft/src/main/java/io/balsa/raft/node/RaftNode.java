@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -55,6 +56,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode implements RaftService, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     private static final long JOIN_MILLIS = 5_000;
+
+    /** Longer, since the application closes the resources of its state once the node is closed. */
+    private static final long HOSTED_JOIN_MILLIS = 30_000;
 
     private final NodeDescription description;
     private final NodeId id;
@@ -371,7 +375,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
             }
             closed = true;
             stop("the node was closed");
-            boolean ended = machinery.tasks.join(JOIN_MILLIS);
+            boolean ended = machinery.tasks.join(
+                    description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS);
             closeQuietly("transport", description.transport);
             if (ended) {
                 closeQuietly("log", description.log);
@@ -416,6 +421,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     private void stop(String reason) {
         life.stop();
         machinery.snapshotWriter.ifPresent(SnapshotWriter::stop);
+        machinery.applier.stop();
         machinery.tasks.stop();
         machinery.admission.close(reason);
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
@@ -19,8 +20,7 @@ final class Recovery {
 
     private static final String WAY_OUT =
             "; nothing on this disk can replace it. If the data came from a backup or a copy, restore that again. If most other"
-                    + " members have their data, they have what is missing: move this node's data aside with 'balsa data discard',"
-                    + " start it again, and let it back in with 'balsa member restore'";
+                    + " members have their data, they have what is missing: ";
 
     /** A message names at most this many damaged snapshots, the newest. */
     private static final int MAX_NAMED = 3;
@@ -43,7 +43,7 @@ final class Recovery {
      */
     static Optional<SnapshotMetadata> recover(
             Optional<SnapshotStorage> snapshots, LogStorage log, StateMachine stateMachine) {
-        snapshots.ifPresent(storage -> requireWhatWasDiscarded(storage, log));
+        snapshots.ifPresent(storage -> requireWhatWasDiscarded(storage, log, stateMachine));
         Optional<SnapshotMetadata> restored =
                 snapshots.flatMap(storage -> new Recovery(storage, log, stateMachine).restore());
         long needed = restored.map(SnapshotMetadata::index).orElse(0L) + 1;
@@ -52,7 +52,7 @@ final class Recovery {
                     + restored.map(snapshot -> "the latest whole snapshot ends at entry " + snapshot.index())
                             .orElse("there is no whole snapshot of the entries before")
                     + snapshots.map(Recovery::whatIsThere).orElse("")
-                    + WAY_OUT);
+                    + wayOut(stateMachine));
         }
         return restored;
     }
@@ -61,15 +61,22 @@ final class Recovery {
      * A snapshot beyond the log came from a leader or a backup, and the last run ended before the log was reset. If it is damaged, its
      * entries are nowhere else on this disk.
      */
-    private static void requireWhatWasDiscarded(SnapshotStorage snapshots, LogStorage log) {
+    private static void requireWhatWasDiscarded(SnapshotStorage snapshots, LogStorage log, StateMachine stateMachine) {
         long present = Math.max(
                 log.lastIndex(),
                 snapshots.latest().map(latest -> latest.metadata().index()).orElse(0L));
         if (snapshots.discardedIndex() > present) {
             throw new StorageException("the snapshot of the entries up to " + snapshots.discardedIndex()
                     + " is damaged, and without it the data end at entry " + present + whatIsThere(snapshots)
-                    + WAY_OUT);
+                    + wayOut(stateMachine));
         }
+    }
+
+    private static String wayOut(StateMachine stateMachine) {
+        return WAY_OUT
+                + (stateMachine instanceof HostedMachine hosted
+                        ? hosted.wayOut()
+                        : "move this node's data aside with 'balsa data discard', start it again, and let it back in with 'balsa member restore'");
     }
 
     private static String whatIsThere(SnapshotStorage snapshots) {
@@ -102,7 +109,8 @@ final class Recovery {
         } catch (IOException damage) {
             throw new StorageException(
                     "the snapshot at index " + description.metadata().index() + " is damaged, and "
-                            + whyTheLogDoesNotReplace(description.metadata()) + ": " + damage.getMessage() + WAY_OUT,
+                            + whyTheLogDoesNotReplace(description.metadata()) + ": " + damage.getMessage()
+                            + wayOut(stateMachine),
                     damage);
         }
         snapshots.deleteOlder();

@@ -69,6 +69,11 @@ final class SnapshotTaker {
         this.writer = writer;
     }
 
+    /** The members at the last applied entry. */
+    Configuration configuration() {
+        return configuration;
+    }
+
     /** Notes an applied entry. */
     void applied(LogEntry entry) {
         if (entry.type() == EntryType.CONFIGURATION) {

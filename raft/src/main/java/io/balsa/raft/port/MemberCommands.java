@@ -47,6 +47,11 @@ public interface MemberCommands {
         return add(member, Optional.empty());
     }
 
+    /** The command that rebuilds the data directories of a whole cluster from a copy of one; empty if there is none. */
+    default Optional<String> restoreAll() {
+        return Optional.of("balsa data restore");
+    }
+
     /** How the machine of a member comes back if the group does not take its data any more. */
     default String wayBack(NodeId member) {
         return "start it with an empty data directory, and let it back in: " + restore(member);

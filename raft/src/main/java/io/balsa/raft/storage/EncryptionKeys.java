@@ -32,6 +32,17 @@ public record EncryptionKeys(Optional<EncryptionKey> current, List<EncryptionKey
         return new EncryptionKeys(Optional.of(current), List.of());
     }
 
+    /**
+     * Reads keys; see {@link EncryptionKey#parse}.
+     *
+     * @throws IllegalArgumentException if one is malformed or given twice
+     */
+    public static EncryptionKeys parse(String current, String... earlier) {
+        return new EncryptionKeys(
+                Optional.of(EncryptionKey.parse(current)),
+                Stream.of(earlier).map(EncryptionKey::parse).toList());
+    }
+
     /** The key with an id. Empty if it is not one of these. */
     Optional<EncryptionKey> find(String id) {
         return all().filter(key -> key.id().equals(id)).findFirst();

@@ -24,7 +24,8 @@
  * <p>If an application says that its continuations are quick, they run on the home thread too, between the turns. They may block: {@link
  * io.balsa.raft.network.NetworkThreads#callbacks} replaces the thread then. So a task must not remember on which thread it was created.
  *
- * <p>The first turn that hangs still runs on the home thread. Heartbeats of all nodes on that thread stop until it ends, and other
+ * <p>The state of a {@code RaftGroup} begins and stays away from the home thread, unless it is declared to be quick. For other tasks, the
+ * first turn that hangs still runs on the home thread. Heartbeats of all nodes on that thread stop until it ends, and other
  * servers may elect a leader meanwhile.
  *
  * <h2>The runners</h2>

@@ -467,6 +467,17 @@ public final class CoordinationNode implements AutoCloseable {
         }
 
         /**
+         * Like {@link #encryption(EncryptionKeys)}, which a named module can't call.
+         *
+         * @param key encrypts new data: 64 hexadecimal digits, as {@code openssl rand -hex 32} prints them
+         * @param earlierKeys those that older data may still need
+         * @throws IllegalArgumentException if a key is malformed or given twice
+         */
+        public Builder encryption(String key, String... earlierKeys) {
+            return encryption(EncryptionKeys.parse(key, earlierKeys));
+        }
+
+        /**
          * The port for clients. The default is a free port that the system chooses. Clients connect to the leader, so set it
          * on all nodes if clients in other processes use the cluster. If it is not set, the sessions of other members use
          * the port for members.

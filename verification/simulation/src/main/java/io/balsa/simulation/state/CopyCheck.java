@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Applies one log to three copies: to two in the same way, and to one that is written and read back after each command. All must give the same
+ * Applies one log to four copies: to two in the same way, to one that is written and read back after each command, and to one that is never
+ * written in between. All must give the same
  * results and write the same bytes. What differs is cut down to the few commands that matter.
  */
 final class CopyCheck<S> {
@@ -56,7 +57,7 @@ final class CopyCheck<S> {
 
     /** The shortest part of a log that shows a fault; empty if the log shows none. */
     Optional<Fault> check(List<LogEntry> log) {
-        return shortest(log, this::compare);
+        return shortest(log, this::compare).or(() -> shortest(log, this::compareWithUndisturbed));
     }
 
     /** The shortest part of a log for which a comparison finds a fault. */
@@ -112,6 +113,37 @@ final class CopyCheck<S> {
             }
         }
         return Optional.empty();
+    }
+
+    /** Members write snapshots and ask for deadlines at different moments, so neither may change a state. */
+    private Optional<Fault> compareWithUndisturbed(List<LogEntry> log) {
+        String what = "writeState or nextDeadlineMillis changes the state, and members call these at different moments";
+        Copy<S> undisturbed = newCopy.get();
+        Copy<S> disturbed = newCopy.get();
+        List<String> outcomes = new ArrayList<>();
+        try {
+            for (LogEntry entry : log) {
+                Outcome one = undisturbed.apply(entry);
+                Outcome other = disturbed.apply(entry);
+                outcomes.add(one.equals(other) ? one.toString() : one + ", but " + other + " after such calls");
+                if (!one.equals(other)) {
+                    return Optional.of(new Fault(what, List.copyOf(log.subList(0, outcomes.size())), outcomes));
+                }
+                if (outcomes.size() < log.size()) {
+
+                    disturbed.machine().nextDeadlineMillis();
+                    disturbed.written();
+                }
+            }
+            return Arrays.equals(undisturbed.written(), disturbed.written())
+                    ? Optional.empty()
+                    : Optional.of(new Fault(what, List.copyOf(log), outcomes));
+        } catch (IOException | RuntimeException failure) {
+            return Optional.of(new Fault(
+                    "the state can't be read or written: " + failure,
+                    List.copyOf(log.subList(0, outcomes.size())),
+                    outcomes));
+        }
     }
 
     private Optional<String> brokenRule(Copy<S> copy) {

@@ -40,6 +40,30 @@ class StateSimulationTest {
                 .run(seeds);
     }
 
+    private static class ChangedByDeadline extends Prices {
+        @Override
+        public long nextDeadlineMillis() {
+            prices.remove("salt");
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private static class ChangedByWriting extends Prices {
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            prices.remove("salt");
+            super.writeState(output);
+        }
+    }
+
+    @Test
+    void whatChangesTheStateOfOnlyOneMemberIsFound() {
+        assertThat(List.of(simulation(ChangedByDeadline::new), simulation(ChangedByWriting::new)))
+                .allSatisfy(simulation -> assertThatThrownBy(() -> simulation.run(1))
+                        .isInstanceOf(SimulationFailure.class)
+                        .hasMessageStartingWith("writeState or nextDeadlineMillis changes the state"));
+    }
+
     /** Prices that forget a field in {@code writeState}. */
     private static class Forgetful extends Prices {
         @Override

@@ -1,0 +1,142 @@
+package io.balsa.raft;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.StorageException;
+import io.balsa.raft.threads.TaskKind;
+import io.balsa.raft.threads.TaskRunner;
+import io.balsa.raft.threads.TaskSlot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The application's state as its node sees it: on which threads it runs, and who is told of its progress and its failures. */
+final class GroupMachine implements HostedMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
+    private static final long SLOW_SECONDS = 1;
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final String name;
+    private final GroupDescription<?> description;
+    private final StateMachine machine;
+    private final StateThreads threads;
+    private final StateSlot applier;
+    private final LeaderListeners listeners;
+    private long warnedNanos = System.nanoTime() - QUIET_NANOS;
+
+    /** @param name the member in messages */
+    GroupMachine(
+            String name,
+            GroupDescription<?> description,
+            StateMachine machine,
+            StateThreads threads,
+            LeaderListeners listeners) {
+        this.name = name;
+        this.description = description;
+        this.machine = machine;
+        this.threads = threads;
+        this.applier = threads.newSlot();
+        this.listeners = listeners;
+    }
+
+    @Override
+    public TaskRunner threads(TaskRunner ofNode) {
+        return new TaskRunner() {
+            @Override
+            public TaskSlot slot(String task) {
+                return ofNode.slot(task);
+            }
+
+            @Override
+            public TaskSlot slot(String task, TaskKind kind) {
+                if (kind == TaskKind.APPLY && !isQuick()) {
+                    return applier;
+                }
+                // Writing a snapshot runs the application's code too.
+                return kind == TaskKind.BULK ? threads.newSlot() : ofNode.slot(task, kind);
+            }
+        };
+    }
+
+    /** Logs that the state is slow or blocked, at most once a minute. Called by one thread. */
+    void warnIfSlow() {
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(applier.busyNanos());
+        if (seconds >= SLOW_SECONDS && System.nanoTime() - warnedNanos >= QUIET_NANOS) {
+            warnedNanos = System.nanoTime();
+            LOG.warn(
+                    "{}: the application's state has been busy for {} s, and the commands and reads of this member wait for it."
+                            + " A thread dump shows where, in a thread named balsa-state-{}",
+                    name,
+                    seconds,
+                    description.id);
+        }
+    }
+
+    @Override
+    public boolean isQuick() {
+        return description.hasQuickState;
+    }
+
+    @Override
+    public String wayOut() {
+        return description.wayOut();
+    }
+
+    @Override
+    public void onTerm(long term, long firstIndex) {
+        listeners.termApplied(term, firstIndex);
+    }
+
+    @Override
+    public void onMembers(Configuration members) {
+        listeners.membersApplied(members);
+    }
+
+    /** The node takes an {@link IOException} for a corrupt snapshot. One of the application must not look like that. */
+    @Override
+    public void restore(InputStream input) throws IOException {
+        WatchedInput watched = new WatchedInput(input);
+        try {
+            machine.restore(watched);
+        } catch (IOException failure) {
+            if (watched.hasFailed()) {
+                throw failure;
+            }
+            throw new StorageException(
+                    name + ": the application's state failed to restore a snapshot: " + failure
+                            + ". Balsa's data is unchanged; remove that cause, and start this member again",
+                    failure);
+        }
+    }
+
+    @Override
+    public byte[] apply(LogEntry entry) {
+        return machine.apply(entry);
+    }
+
+    @Override
+    public void read(byte[] query, CompletableFuture<byte[]> reply) {
+        machine.read(query, reply);
+    }
+
+    @Override
+    public long nextDeadlineMillis() {
+        return machine.nextDeadlineMillis();
+    }
+
+    @Override
+    public void measureIdle(LongSupplier idleMillis) {
+        machine.measureIdle(idleMillis);
+    }
+
+    @Override
+    public Snapshot cutSnapshot() {
+        return machine.cutSnapshot();
+    }
+}

@@ -1,0 +1,179 @@
+package io.balsa.raft;
+
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.NodeStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the leadership of groups to the members with the highest election priority. The core uses the priority only to delay elections, so the
+ * hosts announce theirs to each other. A preferred follower claims the leadership itself, because only it knows when its state has caught up.
+ * Thread-safe.
+ */
+final class LeaderPriorities implements MemberMessages.Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderPriorities.class);
+    private static final String TOPIC = "group-priority";
+
+    /** Commands wait during a transfer, so one that has failed is not retried soon. */
+    private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final MemberMessages messages;
+    private final RaftOptions options;
+    private final Map<NodeId, Integer> priorities = new ConcurrentHashMap<>();
+    private final Map<String, Member> groups = new ConcurrentHashMap<>();
+
+    private LeaderPriorities(MemberMessages messages, RaftOptions options) {
+        this.messages = messages;
+        this.options = options;
+    }
+
+    static LeaderPriorities over(MemberMessages messages, RaftOptions options) {
+        LeaderPriorities priorities = new LeaderPriorities(messages, options);
+        messages.receive(TOPIC, priorities);
+        return priorities;
+    }
+
+    Member add(String group, RaftNode node) {
+        Member member = new Member(group, node);
+        groups.put(group, member);
+        return member;
+    }
+
+    /** An earlier version announces none, and counts with the default. */
+    private int priorityOf(NodeId host) {
+        return priorities.getOrDefault(host, RaftOptions.DEFAULT.electionPriority());
+    }
+
+    /** A message is the sender's priority in one byte, and the name of the group that it claims, if any. */
+    private void send(NodeId to, String group) {
+        messages.send(TOPIC, to, ((char) options.electionPriority() + group).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    @Override
+    public void connected(NodeId to) {
+        send(to, "");
+    }
+
+    @Override
+    public void disconnected(NodeId to) {
+        // Its priority stays until it announces another.
+    }
+
+    @Override
+    public void received(NodeId from, byte[] bytes) {
+        if (bytes.length > 0) {
+            priorities.put(from, (int) bytes[0]);
+            Member member = groups.get(new String(bytes, 1, bytes.length - 1, StandardCharsets.US_ASCII));
+            if (member != null && priorityOf(from) > options.electionPriority()) {
+                member.claimedBy(from);
+            }
+        }
+    }
+
+    /** This host's member of one group. Close it before the node. */
+    final class Member implements AutoCloseable {
+        private final String group;
+        private final RaftNode node;
+        private volatile long retryNanos = System.nanoTime();
+        private volatile boolean isClosed;
+
+        /** The commit index at the last call of {@link #claimIfPreferred}. */
+        private long commitIndex = Long.MAX_VALUE;
+
+        private Member(String group, RaftNode node) {
+            this.group = group;
+            this.node = node;
+        }
+
+        /** Claims the leadership from a leader of lower priority, if the state has applied what was committed at the last call. */
+        void claimIfPreferred() {
+            Optional<NodeId> leader = node.leader()
+                    .map(LeaderHint::id)
+                    .filter(id -> !id.equals(node.id()) && priorityOf(id) < options.electionPriority());
+            if (leader.isEmpty() || isClosed) {
+                commitIndex = Long.MAX_VALUE;
+                return;
+            }
+            NodeStatus status = node.status();
+            if (status.lastApplied() >= commitIndex) {
+                send(leader.get(), group);
+            }
+            commitIndex = status.commitIndex();
+        }
+
+        private void claimedBy(NodeId follower) {
+            if (System.nanoTime() - retryNanos < 0
+                    || successors().noneMatch(voter -> voter.id().equals(follower) && voter.caughtUp())) {
+                return;
+            }
+            LOG.info(
+                    "node {} transfers the leadership of group '{}' to node {}, which has a higher priority",
+                    node.id(),
+                    group,
+                    follower);
+            retryNanos = System.nanoTime() + BACKOFF_NANOS;
+            CompletableFuture<?> unused = transferTo(follower).thenAccept(response -> {
+                if (response instanceof ClientResponse.Done) {
+                    retryNanos = System.nanoTime();
+                }
+            });
+        }
+
+        /** The voters that respond; none unless this member leads. */
+        private Stream<MemberProgress> successors() {
+            return node.status().progress().stream()
+                    .filter(member -> member.voter() && !member.mode().equals("SNAPSHOT"))
+                    .filter(member ->
+                            member.silentMillis() < options.electionTimeout().toMillis());
+        }
+
+        private CompletableFuture<ClientResponse> transferTo(NodeId voter) {
+            return node.submit(new ClientRequest.TransferLeadership(Optional.of(voter)));
+        }
+
+        /** Hands over to the preferred voter. Among equals, or if this fails, the node chooses the one with the longest log. */
+        @Override
+        public void close() {
+            isClosed = true;
+            groups.remove(group, this);
+            List<MemberProgress> voters = successors()
+                    .sorted(Comparator.<MemberProgress>comparingInt(voter -> priorityOf(voter.id()))
+                            .thenComparingLong(MemberProgress::matchIndex)
+                            .reversed())
+                    .toList();
+            if (options.handoverTimeout().isZero()
+                    || voters.stream()
+                                    .map(voter -> priorityOf(voter.id()))
+                                    .distinct()
+                                    .count()
+                            < 2) {
+                return;
+            }
+            try {
+                transferTo(voters.get(0).id()).get(options.handoverTimeout().toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException | ExecutionException late) {
+                LOG.debug("node {} has not taken over group '{}'", voters.get(0).id(), group, late);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.balsa.raft;
+
+import io.balsa.raft.threads.Task;
+import io.balsa.raft.threads.TaskSlot;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/** Runs a task on any thread of a pool, and holds that thread only while the task has work. */
+final class StateSlot implements TaskSlot {
+    private enum Stage {
+        IDLE,
+        RUNNING,
+        /** Another turn follows. Also the stage before the start and after the end, so that a signal starts no thread then. */
+        SIGNALLED
+    }
+
+    private final Executor pool;
+    private final ScheduledExecutorService timer;
+    private final Runnable turns = this::giveTurns;
+    private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.SIGNALLED);
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile Task task;
+    private volatile boolean stopping;
+    private volatile Thread current;
+    private volatile long turnBeganNanos;
+
+    // Used by one thread at a time.
+    private Consumer<Throwable> onFailure;
+    private boolean hasBegun;
+    private ScheduledFuture<?> alarm;
+
+    StateSlot(Executor pool, ScheduledExecutorService timer) {
+        this.pool = pool;
+        this.timer = timer;
+    }
+
+    @Override
+    public void start(Task newTask, Consumer<Throwable> newOnFailure) {
+        onFailure = newOnFailure;
+        task = newTask;
+        pool.execute(turns);
+    }
+
+    @Override
+    public void signal() {
+        if (stage.getAndSet(Stage.SIGNALLED) == Stage.IDLE) {
+            pool.execute(turns);
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopping = true;
+        signal();
+    }
+
+    @Override
+    public boolean join(long millis) throws InterruptedException {
+        return task == null || isCurrent() || ended.await(millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return current == Thread.currentThread();
+    }
+
+    /** For how long the current turn has been running; 0 between turns. */
+    long busyNanos() {
+        return current == null ? 0 : System.nanoTime() - turnBeganNanos;
+    }
+
+    private void giveTurns() {
+        do {
+            stage.getAndSet(Stage.RUNNING);
+            turnBeganNanos = System.nanoTime();
+            current = Thread.currentThread();
+            // An interrupt that other code left behind would close the files of this task.
+            boolean unused = Thread.interrupted();
+            if (stopping || !turn()) {
+                end();
+                return;
+            }
+            current = null;
+        } while (!stage.compareAndSet(Stage.RUNNING, Stage.IDLE));
+    }
+
+    /** Returns false if the task has failed. */
+    private boolean turn() {
+        try {
+            if (!hasBegun) {
+                hasBegun = true;
+                task.onStart();
+            }
+            if (task.doWork() > 0) {
+                stage.set(Stage.SIGNALLED);
+            } else {
+                wakeIn(task.idleNanos());
+            }
+            return true;
+        } catch (Throwable failure) {
+            tell(failure);
+            return false;
+        }
+    }
+
+    private void wakeIn(long nanos) {
+        long pendingNanos = alarm == null ? 0 : alarm.getDelay(TimeUnit.NANOSECONDS);
+        if (nanos != Long.MAX_VALUE && (pendingNanos <= 0 || pendingNanos > nanos)) {
+            cancelAlarm();
+            alarm = timer.schedule(this::signal, nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void cancelAlarm() {
+        if (alarm != null) {
+            alarm.cancel(false);
+        }
+    }
+
+    private void end() {
+        stage.set(Stage.SIGNALLED);
+        try {
+            cancelAlarm();
+            task.onClose();
+        } catch (Throwable failure) {
+            tell(failure);
+        } finally {
+            current = null;
+            ended.countDown();
+        }
+    }
+
+    private void tell(Throwable failure) {
+        try {
+            onFailure.accept(failure);
+        } catch (Throwable another) {
+            current.getUncaughtExceptionHandler().uncaughtException(current, another);
+        }
+    }
+}

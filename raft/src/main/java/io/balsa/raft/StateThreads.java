@@ -1,0 +1,60 @@
+package io.balsa.raft;
+
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.DaemonThreads;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that call the states of a process. There is one for each state that is busy, so a state that blocks holds up only itself, and
+ * an idle one needs none.
+ */
+final class StateThreads implements AutoCloseable {
+    private static final long IDLE_SECONDS = 10;
+
+    private final Callbacks pool;
+    private final ScheduledThreadPoolExecutor timer;
+
+    private static final class StateThread extends Thread {
+        StateThread(Runnable work, String name) {
+            super(work, name);
+            setDaemon(true);
+        }
+    }
+
+    StateThreads(NodeId id) {
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        pool = new Callbacks(new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
+                    Thread thread = new StateThread(work, "balsa-state-" + id);
+                    thread.setContextClassLoader(classes);
+                    return thread;
+                }));
+        timer = new ScheduledThreadPoolExecutor(
+                1, DaemonThreads.named("balsa-state-timer-" + id), new ThreadPoolExecutor.DiscardPolicy());
+        timer.setRemoveOnCancelPolicy(true);
+    }
+
+    static boolean isCurrent() {
+        return Thread.currentThread() instanceof StateThread;
+    }
+
+    StateSlot newSlot() {
+        return new StateSlot(pool, timer);
+    }
+
+    /** Runs a quick check once a second, until the result is closed. */
+    AutoCloseable eachSecond(Runnable check) {
+        ScheduledFuture<?> checks = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
+        return () -> checks.cancel(false);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        pool.close();
+    }
+}

@@ -1,0 +1,125 @@
+package io.balsa.raft;
+
+import static io.balsa.raft.Words.command;
+import static io.balsa.raft.Words.propose;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Who leads a group, and what its application is told of that. */
+class GroupLeadershipTest extends GroupFixture {
+    private static final long STOPPED = -1;
+
+    private static BlockingQueue<Long> tokensOf(RaftGroup<?> group) {
+        BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
+        group.onLeadership(new LeadershipListener() {
+            @Override
+            public void started(long fencingToken) {
+                tokens.add(fencingToken);
+            }
+
+            @Override
+            public void stopped() {
+                tokens.add(STOPPED);
+            }
+        });
+        return tokens;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderThatHaltsOrClosesTellsItsListeners(boolean halts) throws Exception {
+        RaftGroup<Words> group = start(new Members("n1").builder("n1", data).state(Words::new));
+        AtomicReference<Optional<NodeId>> leader = new AtomicReference<>(Optional.empty());
+        group.onLeaderChange(leader::set);
+        BlockingQueue<Long> tokens = tokensOf(group);
+        assertThat(tokens.take()).isPositive();
+        await(() -> leader.get().isPresent());
+        if (halts) {
+            assertThat(group.propose(command("fail"))).failsWithin(TIMEOUT);
+        } else {
+            group.close();
+        }
+        assertThat(tokens.take()).isEqualTo(STOPPED);
+        await(() -> leader.get().isEmpty());
+    }
+
+    @Test
+    void aLeadershipStartsOnceEarlierCommandsAreAppliedAndHasALargerToken() throws Exception {
+        Members members = new Members("n1", "n2");
+        List<RaftGroup<Words>> groups = members.addresses.keySet().stream()
+                .map(id -> start(members.builder(id, data).state(Words::new)))
+                .toList();
+        RaftGroup<Words> first = leaderOf(groups);
+        RaftGroup<Words> second = groups.get(1 - groups.indexOf(first));
+        BlockingQueue<Long> ofFirst = tokensOf(first);
+        BlockingQueue<Long> ofSecond = tokensOf(second);
+        long token = ofFirst.take();
+        CountDownLatch gate = newGate();
+        get(second.read(state -> state.gate = gate));
+        get(propose(first, "tea=3"));
+        CountDownLatch elected = new CountDownLatch(1);
+        second.onLeaderChange(leader -> leader.filter(second.id()::equals).ifPresent(self -> elected.countDown()));
+
+        get(second.transferLeadership(second.id()));
+        assertThat(ofFirst.take()).isEqualTo(STOPPED);
+        elected.await();
+        assertThat(ofSecond).isEmpty();
+        gate.countDown();
+        assertThat(ofSecond.take()).isGreaterThan(token);
+        assertThat(first.transferLeadership(NodeId.of("n9")))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("the leadership transfer was refused: n9 is not a voter");
+    }
+
+    @Test
+    void aListenerHearsOfTheMembersAndOfTheirChanges() throws Exception {
+        RaftGroup<Words> group = start(new Members("n1").builder("n1", data).state(Words::new));
+        BlockingQueue<Configuration> heard = new LinkedBlockingQueue<>();
+        group.onMembersChange(heard::add);
+        assertThat(heard.take().members()).containsExactly(group.id());
+        get(group.changeMembers(new MembershipChange.AddLearner(NodeId.of("n2"), "127.0.0.1:" + LocalPorts.free())));
+        assertThat(heard.take().isLearner(NodeId.of("n2"))).isTrue();
+    }
+
+    private RaftGroup<Words> start(Members members, String id, int priority) {
+        return start(members.builder(id, data)
+                .options(raft ->
+                        Members.keepLeader(raft).electionPriority(priority).handoverTimeout(TIMEOUT))
+                .state(Words::new));
+    }
+
+    @Test
+    @Tag("slow")
+    void aLeaderHandsOverByPriorityAndThePreferredOneTakesOverAgain() throws Exception {
+        Members members = new Members("n1", "n2", "n3");
+        RaftGroup<Words> preferred = start(members, "n1", 100);
+        List<RaftGroup<Words>> others = List.of(start(members, "n2", 1), start(members, "n3", 50));
+        await(preferred::isLeader);
+        BlockingQueue<Long> ofLowest = tokensOf(others.get(0));
+        get(propose(preferred, "tea=3"));
+        await(() -> preferred.status().progress().stream()
+                        .filter(MemberProgress::caughtUp)
+                        .count()
+                == 2);
+        preferred.close();
+        await(others.get(1)::isLeader);
+        assertThat(ofLowest).isEmpty();
+        await(start(members, "n1", 100)::isLeader);
+    }
+}

@@ -120,7 +120,8 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            - {name: BALSA_JAVA_OPTS, value: "-Xmx512m"}
+            # Only for the node. BALSA_JAVA_OPTS would also apply to commands that are run in this container.
+            - {name: BALSA_SERVER_JAVA_OPTS, value: "-Xmx512m"}
             # For commands that are run in this container.
             #tls - {name: BALSA_TLS_CERTIFICATE, value: /etc/balsa-tls/certificate.pem}
             #tls - {name: BALSA_TLS_KEY, value: /etc/balsa-tls/key.pem}

@@ -54,6 +54,7 @@ read_release() {
 run_jar() {
     jar=$1
     shift
+    [ "${1:-}" != serve ] || add_server_options
     archive=
     use_class_archive "$jar" "${1:-}"
     case ${1:-}/${2:-} in
@@ -74,6 +75,15 @@ run_jar() {
         # -jar would spend time on the manifest. Of its options, client commands need only the native access, which java_options has.
         *) exec "$java" $options $quick_start "-XX:SharedArchiveFile=$archive" -Xlog:disable ${BALSA_JAVA_OPTS:-} \
             -cp "$jar" io.balsa.server.Balsa "$@" ;;
+    esac
+}
+
+# BALSA_SERVER_JAVA_OPTS comes last, and is only for a node: commands in its container must not take its heap, its JMX port or its log.
+add_server_options() {
+    case ${BALSA_SERVER_JAVA_OPTS:-}/${BALSA_JAVA_OPTS:-} in
+        # The shipped files set this default, and installations override it by BALSA_JAVA_OPTS.
+        -Xmx512m/*-Xm[sx]* | -Xmx512m/*RAM* | -Xmx512m/*HeapSize*) ;;
+        *) BALSA_JAVA_OPTS="${BALSA_JAVA_OPTS:-} ${BALSA_SERVER_JAVA_OPTS:-}" ;;
     esac
 }
 

@@ -60,8 +60,9 @@ class DeliveryTest {
                 .map(code -> Integer.toString(code.code()))
                 .toList();
         assertThat(known).contains(setting("RestartPreventExitStatus").split(" "));
-        assertThat(setting("BALSA_JAVA_OPTS", "Environment=BALSA_JAVA_OPTS=(.*)"))
-                .startsWith("-X");
+        assertThat(setting("BALSA_SERVER_JAVA_OPTS", "Environment=BALSA_SERVER_JAVA_OPTS=(.*)"))
+                .as("the default that java.sh lets BALSA_JAVA_OPTS override")
+                .isEqualTo("-Xmx512m");
 
         Path analyze = Path.of("/usr/bin/systemd-analyze");
         assumeThat(analyze).exists();

@@ -17,6 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@link io.balsa.statemachine.session.InvalidRequestException}, as is a key that is in use as a lock. Permits are leases: the
  * permits of a dead process are free again when their TTL or the session ends.
  *
+ * <p>For a limit that can change during a rolling deployment, keep the capacity at 1,000,000, and let each holder take
+ * {@code permits(1_000_000 / limit)}. That is exact for limits up to 1,000.
+ *
  * <p>Thread-safe. Closing it releases its permits, and leaves the session open.
  */
 public final class NativeSemaphore implements AutoCloseable {

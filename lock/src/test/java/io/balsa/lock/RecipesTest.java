@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,31 @@ class RecipesTest {
             assertThatThrownBy(() -> first.permits(6)).hasMessageContaining("6 permits are not from 1 to the capacity");
             assertThatThrownBy(() -> NativeSemaphore.on(one, 0)).isInstanceOf(IllegalArgumentException.class);
         }
+    }
+
+    /** The recipe of the manual. */
+    @Test
+    void instancesWithDifferentLimitsShareASemaphoreByWeights() {
+        try (NativeSemaphore first = NativeSemaphore.on(one, 1_000_000);
+                NativeSemaphore second = NativeSemaphore.on(two, 1_000_000)) {
+            DistributedLock before = first.permits(1_000_000 / 5);
+            DistributedLock after = second.permits(1_000_000 / 8);
+            List<LockLease> old = takeAll(before);
+            assertThat(old).hasSize(5);
+            assertThat(takeAll(after)).isEmpty();
+
+            old.subList(0, 2).forEach(LockLease::close);
+            assertThat(takeAll(after)).hasSize(3);
+            old.subList(2, 5).forEach(LockLease::close);
+            assertThat(takeAll(after)).hasSize(8 - 3);
+        }
+    }
+
+    private static List<LockLease> takeAll(DistributedLock slots) {
+        return Stream.generate(() -> slots.tryAcquire("exports", TTL))
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow)
+                .toList();
     }
 
     @Test

@@ -5,8 +5,10 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
 import io.balsa.server.json.KeyJson;
+import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
+import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
@@ -30,6 +32,9 @@ import picocli.CommandLine.Parameters;
         classes = {KvListCommand.class, KvWatchCommand.class, KvExportCommand.class, KvImportCommand.class})
 public final class KvCommand {
     private static final String STANDARD_INPUT = "-";
+    /** The largest transaction fits, with all its characters escaped and in UTF-16. */
+    private static final int MAX_INPUT_BYTES = 16 << 20;
+
     static final String REVISION_DESCRIPTION =
             "Read as of this revision. The cluster retains the last 100,000 changes, or fewer if they are large.";
 
@@ -223,7 +228,12 @@ public final class KvCommand {
             return UnicodeText.encode("the value", value);
         }
         try {
-            return System.in.readAllBytes();
+            byte[] input = System.in.readNBytes(MAX_INPUT_BYTES + 1);
+            if (input.length > MAX_INPUT_BYTES) {
+                throw new InvalidRequestException("standard input has more than " + MAX_INPUT_BYTES
+                        + " bytes, and a value may have " + StateLimit.VALUE_BYTES.value());
+            }
+            return input;
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "standard input cannot be read: " + e.getMessage(), e);
         }

@@ -85,7 +85,7 @@ final class KvImportCommand extends ClusterCommand {
         KeyImport keys = new KeyImport(target, prefix);
         try (Signals signals = Signals.handle(signal -> stop(keys, signal))) {
             print(keys.run(
-                    new KeyFile(input),
+                    new KeyFile(input, output::note),
                     isProperties || file.toString().toLowerCase(Locale.ROOT).endsWith(".properties")));
         }
     }

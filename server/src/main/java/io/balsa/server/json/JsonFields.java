@@ -70,6 +70,10 @@ public final class JsonFields {
 
     /** Whether a number of any size is zero or missing. */
     public boolean isZero(String name) {
+        // The JSON form of Protobuf has 64-bit integers as strings.
+        if (fields.get(name) instanceof String digits && digits.matches("-?[0-9]+")) {
+            return digits.equals("0");
+        }
         return field(name, BigDecimal.class, "a number").orElse(BigDecimal.ZERO).signum() == 0;
     }
 

@@ -122,20 +122,29 @@ final class JsonInput {
         return piece.toByteArray();
     }
 
-    /** All that is left, or one byte more than the limit. */
-    byte[] readRest(int maxBytes) throws IOException {
-        ByteArrayOutputStream rest = new ByteArrayOutputStream();
-        for (int next = read(); next != END && rest.size() <= maxBytes; next = read()) {
-            rest.write(next);
+    /** The rest of a line that ends with LF, CR or both, without these. */
+    byte[] readTextLine() throws IOException {
+        ByteArrayOutputStream piece = new ByteArrayOutputStream();
+        int next = read();
+        for (; next != END && next != '\n' && next != '\r'; next = read()) {
+            add(piece, next);
         }
-        return rest.toByteArray();
+        if (next == '\r' && peek(0) == '\n') {
+            read();
+        }
+        return piece.toByteArray();
     }
 
     private static void add(ByteArrayOutputStream piece, int next) {
-        if (piece.size() == MAX_PIECE_BYTES) {
+        requireFits(piece.size() + 1);
+        piece.write(next);
+    }
+
+    /** Rejects a line or a value that is too long for any key. */
+    static void requireFits(int bytes) {
+        if (bytes > MAX_PIECE_BYTES) {
             throw new IllegalArgumentException(
                     "it has more than " + MAX_PIECE_BYTES + " bytes, so it is no line of an export");
         }
-        piece.write(next);
     }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the keys of a file, one at a time, so that it may be of any length. The content tells the format: the lines of {@code kv export}, the JSON of
- * {@code consul kv export} or {@code etcdctl get -w json}, or properties.
+ * {@code consul kv export}, {@code etcdctl get -w json} or etcd's HTTP gateway, or properties.
  *
  * <p>All three kinds of JSON have the fields {@code key} and {@code value}, but only Balsa's value is text. So a value is decoded as base64 only where
  * another field shows its origin, and never by its looks.
@@ -35,10 +35,15 @@ public final class KeyFile {
     private static final Pattern SEVERAL_LINES = Pattern.compile("\\{\\s*\n.*", Pattern.DOTALL);
 
     private final InputStream source;
+    private final Consumer<String> warnings;
     private long line = 1;
 
-    /** @param source not closed */
-    public KeyFile(InputStream source) {
+    /**
+     * @param source not closed
+     * @param warnings get a sentence for content that is imported in another way than it may be meant
+     */
+    public KeyFile(InputStream source, Consumer<String> warnings) {
+        this.warnings = warnings;
         this.source = source;
     }
 
@@ -62,7 +67,7 @@ public final class KeyFile {
         JsonInput input = new JsonInput(TextFiles.utf8(source));
         int first = input.skipSpace();
         if (isProperties || (first != '{' && first != '[')) {
-            readProperties(input, isProperties, keys);
+            new PropertiesFile(isProperties, number -> line = number, warnings).read(input, keys);
             return;
         }
         while (input.skipSpace() != JsonInput.END) {
@@ -77,12 +82,6 @@ public final class KeyFile {
                         ofAny(fields(SEVERAL_LINES.matcher(start).matches() ? input.readValue() : input.readLine())));
             }
         }
-    }
-
-    private void readProperties(JsonInput input, boolean isKnown, Consumer<KeyEntry> keys) throws IOException {
-        long linesBefore = input.line() - 1;
-        PropertiesFile properties = new PropertiesFile(isKnown, number -> line = linesBefore + number);
-        properties.read(input.readRest(PropertiesFile.MAX_BYTES), keys);
     }
 
     private void readArray(JsonInput input, Function<JsonFields, KeyEntry> decoder, Consumer<KeyEntry> keys)

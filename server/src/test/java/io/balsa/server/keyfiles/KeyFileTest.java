@@ -26,8 +26,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files in {@code imports} were written by Consul 1.8.7 and etcdctl 3.4.23. */
+/** The files in {@code imports} were written by Consul 1.8.7, and by etcd and etcdctl 3.4.23. */
 class KeyFileTest {
     private static final String LINES = "{\"key\":\"a\",\"value\":\"😀\"}\n{\"key\":\"b\",\"valueBase64\":\"AP8=\"}\n";
     private static final String PROPERTIES = "# shop\ndb.url = jdbc:x?a=b\nlist=größe,\\\n    b\nempty=\n";
@@ -42,7 +43,7 @@ class KeyFileTest {
 
     private static List<String> read(byte[] content) throws IOException {
         List<String> keys = new ArrayList<>();
-        new KeyFile(new ByteArrayInputStream(content))
+        new KeyFile(new ByteArrayInputStream(content), warning -> {})
                 .read(
                         false,
                         key -> keys.add(key.key() + "="
@@ -69,6 +70,7 @@ class KeyFileTest {
         assertThat(read(fixture("etcd")))
                 .containsExactly(
                         "e/binary=00fffe", "e/empty=", "e/größe=a \"b\" ]}\nc", "e/leased=x (client)", "e/port=8080");
+        assertThat(read(fixture("etcd-gateway"))).containsExactly("e/empty=", "e/leased=x (client)", "e/port=8080");
         assertThat(read(fixture("etcd-none"))).isEmpty();
         assertThatThrownBy(() -> read(fixture("etcd-limit"))).hasMessageContaining("without --limit");
     }
@@ -109,6 +111,30 @@ class KeyFileTest {
     }
 
     @Test
+    void warnsBeforeItMergesTheDocumentsOfSpring() throws IOException {
+        List<String> heard = new ArrayList<>();
+        byte[] content = "#----\nport=1\n#---\nport=2\n".getBytes(UTF_8);
+
+        new KeyFile(new ByteArrayInputStream(content), heard::add)
+                .read(false, key -> heard.add(new String(key.value(), UTF_8)));
+
+        assertThat(heard).hasSize(2).endsWith("2");
+        assertThat(heard.get(0)).startsWith("line 3 separates documents for Spring");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBinaryFileIsRejectedAtItsBeginning(boolean isProperties) {
+        byte[] content = new byte[1 << 20];
+        new Random(1).nextBytes(content);
+        ByteArrayInputStream input = new ByteArrayInputStream(content);
+
+        assertThatThrownBy(() -> new KeyFile(input, warning -> {}).read(isProperties, key -> {}))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThat(input.available()).isGreaterThan(content.length / 2);
+    }
+
+    @Test
     void readsRandomPropertiesAsJavaDoes() throws IOException {
         Random random = new Random(1);
         List<String> pieces =
@@ -120,7 +146,7 @@ class KeyFileTest {
             expected.load(new StringReader(text));
             Map<Object, Object> found = new HashMap<>();
 
-            new KeyFile(new ByteArrayInputStream(text.getBytes(UTF_8)))
+            new KeyFile(new ByteArrayInputStream(text.getBytes(UTF_8)), warning -> {})
                     .read(true, key -> found.put(key.key(), new String(key.value(), UTF_8)));
 
             assertThat(found).as(text).isEqualTo(expected);
@@ -153,7 +179,7 @@ class KeyFileTest {
             """)
     void anErrorHasItsLineAndItsCause(String content, long line, String message) {
         KeyFile file =
-                new KeyFile(new ByteArrayInputStream(content.replace('~', '\n').getBytes(UTF_8)));
+                new KeyFile(new ByteArrayInputStream(content.replace('~', '\n').getBytes(UTF_8)), warning -> {});
 
         assertThatThrownBy(() -> file.read(false, key -> {})).hasMessageContaining(message);
         assertThat(file.line()).isEqualTo(line);

@@ -7,12 +7,16 @@ import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
 import io.balsa.server.TextFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /** The option {@code --key-file}, which names the key of a backup. */
 final class BackupKey {
+    /** The file may be a backup by mistake. */
+    private static final int MAX_FILE_BYTES = 64 << 10;
+
     @Option(
             names = "--key-file",
             paramLabel = "KEY",
@@ -25,9 +29,9 @@ final class BackupKey {
         if (file == null) {
             return EncryptionKeys.NONE;
         }
-        try {
+        try (InputStream content = Files.newInputStream(file)) {
             return EncryptionKeys.of(EncryptionKey.parse(
-                    TextFiles.decode("it", Files.readAllBytes(file)).strip()));
+                    TextFiles.decode("it", content.readNBytes(MAX_FILE_BYTES)).strip()));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, "--key-file " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {

@@ -50,6 +50,7 @@ enum ConfigKey {
     ENCRYPTION_OLD_KEYS("encryption.old_keys", ConfigType.SECRETS, "none"),
     HTTP_ENDPOINTS("http.endpoints", ConfigType.ADDRESSES, "none"),
     HTTP_TLS("http.tls", ConfigType.FLAG, "false"),
+    HTTP_ALLOWED_HOSTS("http.allowed_hosts", ConfigType.HOSTS, "none"),
     MONITORING_METRICS_ENABLED(
             "monitoring.metrics.enabled", ConfigType.FLAG, "`true` if `monitoring.metrics.endpoints` is set"),
     MONITORING_METRICS_ENDPOINTS("monitoring.metrics.endpoints", ConfigType.ADDRESSES, "127.0.0.1:7301"),

@@ -20,6 +20,7 @@ enum ConfigType {
     AUDIT_EVENTS("`changes` or `all`"),
     URL_PATH("path of a URL, like `/health`"),
     ADDRESSES("list of `host:port`; port 0 for any free port"),
+    HOSTS("list of host names, without ports"),
     LOG_OUTPUT("`stderr`, `stdout` or the path of a file"),
     LOG_TOPICS(
             "list of `raft`, `network`, `storage`, `locks`, `discovery`, `cap`, `http` and `events`, each also with a level, like"
@@ -44,6 +45,6 @@ enum ConfigType {
 
     /** Whether the value is a list of plain values. */
     boolean isList() {
-        return this == ADDRESSES || this == LOG_TOPICS || this == SECRETS;
+        return this == ADDRESSES || this == HOSTS || this == LOG_TOPICS || this == SECRETS;
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param interval the shortest time from one measurement to the next
  * @param usesTls whether the endpoints take only TLS, with the certificate of the node
  * @param tracing empty if it traces nothing
+ * @param allowedHosts further host names that requests to the endpoints may have, such as those of a reverse proxy
  */
 public record MonitoringConfig(
         List<HostAndPort> endpoints,
@@ -20,8 +21,10 @@ public record MonitoringConfig(
         Duration interval,
         boolean usesTls,
         LoggingConfig logging,
-        Optional<TracingConfig> tracing) {
+        Optional<TracingConfig> tracing,
+        List<String> allowedHosts) {
     public MonitoringConfig {
+        allowedHosts = List.copyOf(allowedHosts);
         endpoints = List.copyOf(endpoints);
     }
 
@@ -31,7 +34,7 @@ public record MonitoringConfig(
             boolean usesTls,
             LoggingConfig logging,
             Optional<TracingConfig> tracing) {
-        this(endpoints, ConfigKey.MONITORING_METRICS_ENDPOINTS.path(), interval, usesTls, logging, tracing);
+        this(endpoints, ConfigKey.MONITORING_METRICS_ENDPOINTS.path(), interval, usesTls, logging, tracing, List.of());
     }
 
     /** Only an HTTP port, in plain text. */
@@ -47,7 +50,10 @@ public record MonitoringConfig(
                 ServerConfig.withDefault(tree, ConfigKey.MONITORING_METRICS_INTERVAL, ConfigValue::duration),
                 ServerConfig.withDefault(tree, tlsKey(tree), ConfigValue::flag),
                 LoggingConfig.read(tree),
-                TracingConfig.read(tree));
+                TracingConfig.read(tree),
+                tree.list(ConfigKey.HTTP_ALLOWED_HOSTS.path()).stream()
+                        .map(ConfigValue::host)
+                        .toList());
     }
 
     private static ConfigKey endpointsKey(ConfigTree tree) {

@@ -2,7 +2,6 @@ package io.balsa.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +12,7 @@ import java.util.regex.Pattern;
  */
 final class BrowserWrites {
     private static final String SITE = "Sec-Fetch-Site";
-    private static final Pattern ORIGIN = Pattern.compile("(https?)://((\\[[^\\]]+]|[^:/\\[]+)(?::\\d+)?)");
+    private static final Pattern ORIGIN = Pattern.compile("(https?)://((?:\\[[^\\]]+]|[^:/\\[]+)(?::\\d+)?)");
 
     private BrowserWrites() {}
 
@@ -39,19 +38,10 @@ final class BrowserWrites {
      * Whether the page of a same-origin request may still be another site's, which has pointed its own name at this node (DNS rebinding).
      * That works neither with HTTPS nor for an IP address. Such a page has no credentials, so this matters only while the cluster has no
      * users.
-     *
-     * @param ownHost the name that the operator has given this node
      */
-    static boolean mayBeRebound(HttpHeaders headers, String ownHost) {
+    static boolean mayBeRebound(HttpHeaders headers, HostNames own) {
         Matcher origin = originOf(headers);
-        if (!origin.matches() || origin.group(1).equals("https")) {
-            return false;
-        }
-        String host = origin.group(3);
-        return !host.equals("localhost")
-                && !host.equalsIgnoreCase(ownHost)
-                && !NetUtil.isValidIpV4Address(host)
-                && !NetUtil.isValidIpV6Address(host);
+        return origin.matches() && !origin.group(1).equals("https") && !own.accepts(origin.group(2));
     }
 
     private static Matcher originOf(HttpHeaders headers) {

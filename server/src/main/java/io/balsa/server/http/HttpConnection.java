@@ -23,7 +23,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,8 +43,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final int MAX_LINE_BYTES = 4 << 10;
     private static final int MAX_HEADER_BYTES = 8 << 10;
-
-    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[[0:]*:1])(:\\d+)?");
 
     /** Paths whose errors are JSON objects. */
     private static final String API = "/v1/";
@@ -219,12 +215,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return Optional.of(refusal(path, 400, "invalid", "a request of HTTP/1.1 needs one header Host"));
         }
         String host = target.host().orElse(hosts.isEmpty() ? "" : hosts.get(0));
-        if (isLoopback(context) && !host.isEmpty() && !isLoopback(host)) {
+        if (isLoopback(context) && !host.isEmpty() && !port.hostNames().accepts(host)) {
             return Optional.of(refusal(
                     path,
                     421,
                     "wrong_host",
-                    "this port listens on the loopback address; use localhost or 127.0.0.1 as the host"));
+                    "unknown host name; use localhost or 127.0.0.1, or add the name to http.allowed_hosts"));
         }
         Set<String> methods = port.pages().methods(path);
         if (methods.isEmpty()) {
@@ -261,10 +257,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static boolean isLoopback(ChannelHandlerContext context) {
         return context.channel().localAddress() instanceof InetSocketAddress local
                 && local.getAddress().isLoopbackAddress();
-    }
-
-    private static boolean isLoopback(String host) {
-        return LOOPBACK.matcher(host.toLowerCase(Locale.ROOT)).matches();
     }
 
     private void answer(ChannelHandlerContext context, Pages.Source source, Call call, Reply reply) {

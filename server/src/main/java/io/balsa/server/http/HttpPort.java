@@ -48,6 +48,7 @@ final class HttpPort implements AutoCloseable {
     private final Pages pages;
     private final PortLimits limits;
     private final Optional<TlsContext> tls;
+    private final HostNames hostNames;
     private final Connections places;
     private final EventLoopGroup network;
     private final ThreadPoolExecutor makers;
@@ -63,7 +64,8 @@ final class HttpPort implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> ports = new ArrayList<>();
 
-    private HttpPort(Pages pages, PortLimits limits, Optional<TlsContext> tls) {
+    private HttpPort(Pages pages, PortLimits limits, Optional<TlsContext> tls, HostNames hostNames) {
+        this.hostNames = hostNames;
         this.pages = pages;
         this.limits = limits;
         this.tls = tls;
@@ -93,7 +95,17 @@ final class HttpPort implements AutoCloseable {
      * @throws UncheckedIOException if an address is in use or belongs to another machine; its message names the address
      */
     static HttpPort open(List<HostAndPort> addresses, Pages pages, PortLimits limits, Optional<TlsContext> tls) {
-        HttpPort port = new HttpPort(pages, limits, tls);
+        return open(addresses, pages, limits, tls, new HostNames());
+    }
+
+    /** The same, for requests to further host names. */
+    static HttpPort open(
+            List<HostAndPort> addresses,
+            Pages pages,
+            PortLimits limits,
+            Optional<TlsContext> tls,
+            HostNames hostNames) {
+        HttpPort port = new HttpPort(pages, limits, tls, hostNames);
         try {
             addresses.forEach(port::listen);
             return port;
@@ -140,6 +152,10 @@ final class HttpPort implements AutoCloseable {
     /** The common name in the certificate of a client; empty if it has shown none, or an invalid one. */
     Optional<String> certificateName(SSLSession client) {
         return tls.flatMap(context -> context.certificateOf(client)).flatMap(PeerCertificate::commonName);
+    }
+
+    HostNames hostNames() {
+        return hostNames;
     }
 
     Pages pages() {

@@ -31,6 +31,7 @@ public final class Monitoring implements AutoCloseable {
             List.of("console.js", "console-details.js", "console-diff.js", "console-keys.js", "console-value.js");
 
     private final Probes probes = new Probes();
+    private final HostNames hostNames = new HostNames();
     private final Gate gate;
     private final Pages pages = new Pages();
     private final MetricsPage metrics;
@@ -38,7 +39,10 @@ public final class Monitoring implements AutoCloseable {
     private volatile Optional<CoordinationNode> node = Optional.empty();
     private volatile String ownHost = "localhost";
 
-    private Monitoring(MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls) {
+    private Monitoring(
+            MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls, List<String> hosts) {
+        hostNames.add(hosts);
+        hostNames.add(config.endpoints().stream().map(HostAndPort::host).toList());
         gate = new Gate(config.usesTls() && tls.orElseThrow().clientsNeedCertificate());
         if (config.endpoints().isEmpty()) {
             metrics = null;
@@ -63,7 +67,7 @@ public final class Monitoring implements AutoCloseable {
                 Inputs.NONE,
                 fixed("/v1/openapi.json", () -> file("openapi.json", "application/json")));
         add(api, tls.isPresent() && !config.usesTls());
-        port = Optional.of(HttpPort.open(config.endpoints(), pages, PortLimits.DEFAULT, context));
+        port = Optional.of(HttpPort.open(config.endpoints(), pages, PortLimits.DEFAULT, context, hostNames));
         LOG.info(
                 "the HTTP API, console, probes and metrics are at {}://{}/",
                 config.usesTls() ? "https" : "http",
@@ -78,7 +82,13 @@ public final class Monitoring implements AutoCloseable {
      * @throws io.balsa.raft.tls.TlsFileException if the port uses TLS, and a file can't be used
      */
     public static Monitoring open(MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls) {
-        return new Monitoring(config, dataDirectory, api, tls);
+        return open(config, dataDirectory, api, tls, List.of());
+    }
+
+    /** The same, where requests may also name these hosts: those of the node, and of its reverse proxies. */
+    public static Monitoring open(
+            MonitoringConfig config, Path dataDirectory, Api api, Optional<TlsOptions> tls, List<String> hosts) {
+        return new Monitoring(config, dataDirectory, api, tls, hosts);
     }
 
     private interface Content {
@@ -137,12 +147,13 @@ public final class Monitoring implements AutoCloseable {
     }
 
     private void requireOwnPage(Call call) {
-        if (BrowserWrites.mayBeRebound(call.headers(), ownHost)) {
+        if (BrowserWrites.mayBeRebound(call.headers(), hostNames)) {
             throw new ApiException(
                     403,
                     "from_browser",
                     "the cluster has no users, so a page with this host name could be another site's (DNS rebinding);"
-                            + " open the console by " + ownHost + " or an IP address, use HTTPS, or add users");
+                            + " open the console by " + ownHost
+                            + " or an IP address, use HTTPS, add users, or add the name to http.allowed_hosts");
         }
     }
 
@@ -191,6 +202,7 @@ public final class Monitoring implements AutoCloseable {
             probes.show(started);
             node = Optional.of(started);
             ownHost = started.clientAddress().replaceFirst(":\\d+$", "");
+            hostNames.add(List.of(ownHost));
             gate.open(users);
         }
     }

@@ -21,6 +21,7 @@ import io.balsa.transaction.groups.LeftTransactions;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -123,7 +124,9 @@ public final class NodeStart {
     /** Opens the HTTP port, if the configuration has one. */
     public static Monitoring openMonitoring(ServerConfig config) {
         try {
-            return Monitoring.open(config.monitoring(), config.dataDirectory(), HttpApi.API, config.tls());
+            List<String> hosts = new ArrayList<>(config.monitoring().allowedHosts());
+            hosts.addAll(List.of(config.self().endpoint(), config.clientAddress(), config.bindAddress()));
+            return Monitoring.open(config.monitoring(), config.dataDirectory(), HttpApi.API, config.tls(), hosts);
         } catch (UncheckedIOException failure) {
             throw new CommandFailure(
                     ExitCode.CANNOT_LISTEN, config.monitoring().endpointsKey() + ": " + failure.getMessage(), failure);

@@ -53,7 +53,8 @@ function reasonIn(text) {
 
 async function request(path, options) {
   // Without the origin, the path would have the password in it if the address of the page has one, and fetch refuses that.
-  const response = await fetch(new URL(path, location.origin), options);
+  // The path is relative to the page, since a reverse proxy may serve it under a prefix.
+  const response = await fetch(new URL(`.${path}`, location.origin + location.pathname), options);
   const text = await response.text();
   if (!response.ok) throw new Refusal(response.status, reasonIn(text));
   return JSON.parse(text);

@@ -1,0 +1,139 @@
+package io.balsa.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.server.node.NodePlace;
+import io.balsa.server.node.ServedNode;
+import io.balsa.server.support.Browser;
+import io.balsa.server.support.EventReader;
+import io.balsa.server.support.Host;
+import io.balsa.server.support.HttpApiClient;
+import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.RawConnection;
+import io.balsa.server.support.Repository;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node behind nginx, in the configuration that is shipped. */
+class ReverseProxyIT {
+    private static final String NAME = "balsa.test";
+
+    private final HostAndPort proxy = new HostAndPort("127.0.0.1", LocalPorts.free());
+    private final HttpApiClient api = new HttpApiClient(
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), "http://" + proxy + "/balsa");
+
+    @TempDir
+    private Path directory;
+
+    private ServedNode node;
+    private Process nginx;
+
+    @BeforeEach
+    void start() throws IOException {
+        Host.requireCommand("nginx");
+        node = new NodePlace()
+                .start(
+                        "shop",
+                        directory.resolve("n1"),
+                        "http: {endpoints: [\"127.0.0.1:0\"], allowed_hosts: [" + NAME + "]}");
+        String site = String.join("\n", Repository.lines("deploy/nginx/balsa.conf"))
+                .replace("127.0.0.1:7301", node.http().toString())
+                .replace("listen 80", "listen " + proxy)
+                .replace("balsa.example.com", NAME);
+        Files.writeString(
+                directory.resolve("nginx.conf"),
+                """
+                daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+                http {
+                    access_log off; client_body_temp_path body; proxy_temp_path proxy;
+                    fastcgi_temp_path other; uwsgi_temp_path other; scgi_temp_path other;
+                    %s
+                }
+                """
+                        .formatted(site));
+        nginx = new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "PATH=$PATH:/usr/sbin exec nginx -e stderr -p \"$0\" -c nginx.conf",
+                        directory.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("nginx.log").toFile())
+                .start();
+        await().atMost(JarProcess.PATIENCE)
+                .failFast(() -> assertThat(nginx.isAlive())
+                        .as(Files.readString(directory.resolve("nginx.log")))
+                        .isTrue())
+                .ignoreExceptions()
+                .until(() -> statusLine(NAME).startsWith("HTTP/1.1 200"));
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (nginx != null) {
+            nginx.destroyForcibly().waitFor();
+        }
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    private String statusLine(String host) {
+        try (RawConnection connection = RawConnection.to(proxy)) {
+            connection.send("GET /balsa/v1/status HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
+            return connection.line();
+        }
+    }
+
+    @Test
+    void theApiAndItsWatchesWorkAndOtherNamesAreRejected() {
+        assertThat(statusLine("other.test")).startsWith("HTTP/1.1 421");
+        try (EventReader watch = EventReader.open(api, "/v1/watch/keys?prefix=small", "")) {
+            watch.next();
+            assertThat(api.send("PUT", "/v1/key?name=small%2Fa", "{\"value\":\"1\"}")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(watch.next().toString()).contains("small/a");
+        }
+        String largest = "{\"value\":\"" + "x".repeat(1 << 20) + "\"}";
+        assertThat(api.send("PUT", "/v1/key?name=large", largest).status()).isEqualTo(200);
+    }
+
+    /** Over plain HTTP, a browser sends only its origin. */
+    @Test
+    void onlyAPageOfTheConfiguredNameCanWrite() {
+        String host = NAME + ":" + proxy.port();
+        Map.of(host, "200", "other.test", "403").forEach((page, status) -> {
+            try (RawConnection connection = RawConnection.to(proxy)) {
+                connection.send("PUT /balsa/v1/key?name=a HTTP/1.1\r\nHost: " + host + "\r\nOrigin: http://" + page
+                        + "\r\nContent-Type: application/json\r\nContent-Length: 13\r\n\r\n{\"value\":\"1\"}");
+                assertThat(connection.line()).startsWith("HTTP/1.1 " + status);
+            }
+        });
+    }
+
+    @Test
+    void theConsoleReadsAndWritesUnderThePrefix() {
+        node.run("kv", "put", "greeting", "hello", "--timeout=1m").succeeded();
+        try (Browser browser = Browser.start(directory)) {
+            browser.resize(1280, 8_000);
+            browser.visit("http://" + proxy + "/balsa");
+            browser.click("#keys", "greeting");
+            browser.awaitText("#key-summary", text -> text.contains("Revision"));
+            browser.click("#key", "Edit");
+            browser.fill("#key-text", "changed");
+            browser.click("#key", "Save");
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() -> node.run("kv", "get", "greeting").out().equals("changed\n"));
+        }
+    }
+}

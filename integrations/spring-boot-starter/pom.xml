@@ -17,6 +17,7 @@
 
   <properties>
     <balsa.annotation.processing/>
+    <spring-framework.version>6.2.19</spring-framework.version>
   </properties>
 
   <dependencies>
@@ -79,6 +80,19 @@
       <artifactId>spring-integration-core</artifactId>
       <version>${spring-integration.version}</version>
       <optional>true</optional>
+    </dependency>
+    <!-- For the annotations' attribute fence. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
@@ -182,7 +196,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
-      <version>6.2.19</version>
+      <version>${spring-framework.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Of TLS, which applications add if they use it. -->

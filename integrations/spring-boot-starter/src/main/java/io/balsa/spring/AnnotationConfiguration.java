@@ -5,12 +5,15 @@ import io.balsa.statemachine.session.Session;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.core.task.TaskDecorator;
+import org.springframework.transaction.ConfigurableTransactionManager;
 
 /** Gives {@link BalsaLock} and {@link LeaderOnly} their effect. */
 @Configuration(proxyBeanMethods = false)
@@ -24,13 +27,18 @@ class AnnotationConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static GuardPostProcessor<LockGuard> balsaLockPostProcessor(
-            ConfigurableBeanFactory beans, ObjectProvider<DistributedLock> locks, ObjectProvider<LockedCalls> calls) {
+            ConfigurableBeanFactory beans,
+            ObjectProvider<DistributedLock> locks,
+            ObjectProvider<LockedCalls> calls,
+            Environment environment) {
+        AdviceProperties properties = AdviceProperties.of(environment);
         GuardedMethods<LockGuard> methods = new LockGuardedMethods(beans);
         return new GuardPostProcessor<>(
                 "@BalsaLock",
                 methods,
-                new LockInterceptor(methods, locks::getObject, calls::getObject),
+                new LockInterceptor(methods, locks::getObject, calls::getObject, properties),
                 guard -> {},
+                properties,
                 LOCK_ORDER);
     }
 
@@ -41,15 +49,26 @@ class AnnotationConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static GuardPostProcessor<String> balsaLeaderPostProcessor(
-            ConfigurableBeanFactory beans, ObjectProvider<Elections> elections) {
-        GuardedMethods<String> methods = new LeaderGuardedMethods(beans);
+    static GuardPostProcessor<LeaderGuard> balsaLeaderPostProcessor(
+            ConfigurableBeanFactory beans, ObjectProvider<Elections> elections, Environment environment) {
+        GuardedMethods<LeaderGuard> methods = new LeaderGuardedMethods(beans);
         return new GuardPostProcessor<>(
                 "@LeaderOnly",
                 methods,
                 new LeaderInterceptor(methods, name -> elections.getObject().join(name)),
-                name -> elections.getObject().join(name),
+                guard -> elections.getObject().join(guard.election()),
+                AdviceProperties.of(environment),
                 LEADER_ORDER);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ConfigurableTransactionManager.class)
+    static class Transactions {
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static CommitChecks balsaCommitChecks() {
+            return new CommitChecks();
+        }
     }
 
     @Bean

@@ -17,16 +17,18 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <ul>
- *   <li>The lock is acquired before a transaction of the same method begins, and released after it ends. If the caller has begun a
- *       transaction before, the lock is released after that one ends. That one is rolled back if the lock was lost.
+ *   <li>The lock is acquired after Spring Security's checks and before the method's transaction begins; {@code balsa.advice.order} changes
+ *       that. It is released after that transaction, or the caller's, completes. A transaction is rolled back if the lock was lost.
  *   <li>When the lock is lost, the thread is interrupted, and the caller gets a {@link io.balsa.lock.LockLostException}, also if the
  *       method ended in spite of that. {@link CurrentLock#lease} has the fencing token, by which a resource refuses a late write.
  *   <li>A method that returns a {@link java.util.concurrent.CompletableFuture} does not block its caller. It runs on a thread of Balsa once the
- *       lock is acquired, with the application's {@link org.springframework.core.task.TaskDecorator}s, and keeps the lock until its future
- *       completes. Cancelling the caller's future ends the wait; work that has begun keeps its lock. With {@code @Async}, or within the
+ *       lock is acquired, with the caller's security context and MDC and the application's
+ *       {@link org.springframework.core.task.TaskDecorator}s, and keeps the lock until its future completes.
+ *       Cancelling the caller's future ends the wait; work that has begun keeps its lock. With {@code @Async}, or within the
  *       caller's transaction, the method waits and runs on the calling thread.
  *   <li>With a {@code Mono}, a {@code Flux} or a Kotlin suspend function, each subscription acquires the lock without blocking, and then calls
  *       the method. {@link ReactiveCurrentLock#lease} has the token. Cancellation releases the lock, and a lost lock cancels the work.
+ *       A subscriber that has no demand for a {@link #ttl} loses the lock.
  *   <li>Other results whose work goes on after the call, such as a {@code Stream}, fail the start.
  *   <li>A run of a {@link org.springframework.scheduling.annotation.Scheduled} method is left out while the cluster does not answer, with
  *       one warning for an outage. Other callers get a {@link io.balsa.raft.client.RequestException}.
@@ -67,4 +69,12 @@ public @interface BalsaLock {
 
     /** What to do when another process holds the lock for longer than the wait. */
     IfHeld ifHeld() default IfHeld.FAIL;
+
+    /**
+     * The table of a {@link io.balsa.lock.fencing.JdbcFence}, such as {@code balsa_fence}; none by default. The fence guards the method's
+     * JDBC or JPA transaction before the method runs, so the database itself orders it before the next holder's, or rejects it with a
+     * {@link io.balsa.lock.fencing.StaleTokenException}. The table must exist. A call without such a transaction throws
+     * {@link IllegalStateException}. Placeholders of the configuration stand in <code>${…}</code>.
+     */
+    String fence() default "";
 }

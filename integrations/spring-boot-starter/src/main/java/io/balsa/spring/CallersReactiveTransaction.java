@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLostException;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.transaction.reactive.TransactionContext;
@@ -11,18 +10,21 @@ import reactor.util.context.ContextView;
 
 /** Like {@link CallersTransaction}, for the reactive transaction of a subscriber. */
 final class CallersReactiveTransaction implements TransactionSynchronization {
-    private final Permit permit;
+    private final Held held;
+    /** Empty if the leadership has just ended. The commit is rejected all the same. */
+    private final Optional<Permit> permit;
 
-    private CallersReactiveTransaction(Permit permit) {
-        this.permit = permit;
+    private CallersReactiveTransaction(Held held) {
+        this.held = held;
+        this.permit = held.permit();
     }
 
     /** Keeps a lock until the subscriber's transaction completes, if there is one. */
     static void keep(Held held, ContextView context) {
         if (!held(context).contains(held)) {
-            transaction(context).ifPresent(transaction -> held.permit()
-                    .map(CallersReactiveTransaction::new)
-                    .ifPresent(transaction::registerSynchronization));
+            transaction(context)
+                    .ifPresent(
+                            transaction -> transaction.registerSynchronization(new CallersReactiveTransaction(held)));
         }
     }
 
@@ -31,7 +33,7 @@ final class CallersReactiveTransaction implements TransactionSynchronization {
         return transaction(context).stream()
                 .flatMap(transaction -> transaction.getSynchronizations().stream())
                 .filter(CallersReactiveTransaction.class::isInstance)
-                .map(kept -> ((CallersReactiveTransaction) kept).permit.held())
+                .map(kept -> ((CallersReactiveTransaction) kept).held)
                 .toList();
     }
 
@@ -45,13 +47,11 @@ final class CallersReactiveTransaction implements TransactionSynchronization {
     /** Rolls the transaction back if the lock is lost. */
     @Override
     public Mono<Void> beforeCommit(boolean readOnly) {
-        return Mono.defer(() -> permit.held().lease().isValid()
-                ? Mono.empty()
-                : Mono.error(new LockLostException(permit.held().lease().key())));
+        return Mono.fromRunnable(() -> RejectedCommit.throwIfLost(held));
     }
 
     @Override
     public Mono<Void> afterCompletion(int status) {
-        return Mono.fromFuture(permit::release, true);
+        return Mono.justOrEmpty(permit).flatMap(kept -> Mono.fromFuture(kept.release(), true));
     }
 }

@@ -1,13 +1,12 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLostException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The transaction of the caller of a method that runs under a lock. The lock is kept until the transaction ends, because the next holder
+ * The transaction of a method that runs under a lock, or of its caller. The lock is kept until the transaction ends, because the next holder
  * can't see the writes of the method before.
  */
 final class CallersTransaction implements TransactionSynchronization {
@@ -58,9 +57,7 @@ final class CallersTransaction implements TransactionSynchronization {
     /** Rolls the transaction back if the lock is lost. */
     @Override
     public void beforeCommit(boolean readOnly) {
-        if (!held.lease().isValid()) {
-            throw new LockLostException(held.lease().key());
-        }
+        RejectedCommit.throwIfLost(held);
     }
 
     @Override

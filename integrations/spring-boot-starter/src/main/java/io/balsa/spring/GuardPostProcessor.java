@@ -10,24 +10,28 @@ import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.util.ClassUtils;
 
 /**
- * Adds an interceptor to the annotated methods of beans. It runs before other annotations, such as those for transactions. If a method can't
+ * Adds an interceptor to the annotated methods of beans. {@link AdviceProperties} has its place among other advice. If a method can't
  * have an interceptor, the start fails with a message.
  *
  * @param <G> the content of an annotation
  */
-final class GuardPostProcessor<G> extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAwareAdvisingPostProcessor {
     private static final long serialVersionUID = 1L;
     private static final Logger LOG = LoggerFactory.getLogger(GuardPostProcessor.class);
 
     private final String annotation;
     private final transient GuardedMethods<G> methods;
     private final transient Consumer<G> onFound;
+    private final transient AdviceProperties properties;
+    private final transient Advisor innermost;
     private final transient Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
     /**
@@ -40,10 +44,13 @@ final class GuardPostProcessor<G> extends AbstractBeanFactoryAwareAdvisingPostPr
             GuardedMethods<G> methods,
             MethodInterceptor interceptor,
             Consumer<G> onFound,
+            AdviceProperties properties,
             int order) {
         this.annotation = annotation;
         this.methods = methods;
         this.onFound = onFound;
+        this.properties = properties;
+        this.innermost = new DefaultPointcutAdvisor(methods, new TransactionAdvice(methods));
         this.advisor = new DefaultPointcutAdvisor(methods, interceptor);
         setBeforeExistingAdvisors(true);
         setProxyTargetClass(true);
@@ -56,7 +63,25 @@ final class GuardPostProcessor<G> extends AbstractBeanFactoryAwareAdvisingPostPr
         if (checked.add(type)) {
             check(type);
         }
-        return super.postProcessAfterInitialization(bean, beanName);
+        Object processed = super.postProcessAfterInitialization(bean, beanName);
+        if (!methods.of(type).isEmpty() && processed instanceof Advised proxy && proxy.indexOf(advisor) == 0) {
+            place(proxy);
+        }
+        return processed;
+    }
+
+    /** Moves the interceptor inward, past the last advice that belongs outside. */
+    private void place(Advised proxy) {
+        proxy.removeAdvisor(0);
+        Advisor[] others = proxy.getAdvisors();
+        int index = others.length;
+        while (index > 0 && !properties.isOutside(others[index - 1])) {
+            index--;
+        }
+        proxy.addAdvisor(index, advisor);
+        if (CurrentLock.HAS_TRANSACTIONS) {
+            proxy.addAdvisor(innermost);
+        }
     }
 
     private void check(Class<?> type) {

@@ -8,6 +8,11 @@ import java.util.concurrent.CompletionStage;
 interface Held {
     LockLease lease();
 
+    /** Whether the lease has ended while work still relied on it. */
+    default boolean isLost() {
+        return !lease().isValid();
+    }
+
     /** Keeps the lock or leadership for one more call, until the permit is released. Empty if it is too late for that. */
     Optional<Permit> permit();
 

@@ -28,6 +28,13 @@ final class HeldLock implements Held, AutoCloseable {
         return lease;
     }
 
+    /** An asynchronous call may outlive the lock of its caller. That lock was released, not lost. */
+    @Override
+    public boolean isLost() {
+        // In this order, since the last use ends before the release.
+        return !lease.isValid() && uses.get() > 0;
+    }
+
     @Override
     public Optional<Permit> permit() {
         return uses.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0

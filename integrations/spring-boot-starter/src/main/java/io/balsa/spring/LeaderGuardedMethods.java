@@ -8,8 +8,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 
-/** The methods with {@link LeaderOnly}, each with the name of its election. */
-final class LeaderGuardedMethods extends GuardedMethods<String> {
+/** The methods with {@link LeaderOnly}. */
+final class LeaderGuardedMethods extends GuardedMethods<LeaderGuard> {
     private final ConfigurableBeanFactory beans;
 
     LeaderGuardedMethods(ConfigurableBeanFactory beans) {
@@ -17,7 +17,7 @@ final class LeaderGuardedMethods extends GuardedMethods<String> {
     }
 
     @Override
-    String read(Method method, Class<?> type) {
+    LeaderGuard read(Method method, Class<?> type) {
         LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
         if (own != null) {
             if (!Skipped.isPossible(method)) {
@@ -29,7 +29,7 @@ final class LeaderGuardedMethods extends GuardedMethods<String> {
                                         ? " A suspend function also needs kotlinx-coroutines-reactor on the class path."
                                         : ""));
             }
-            return election(own, method, type);
+            return guard(own, method, type);
         }
         LeaderOnly ofType = AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class);
         if (ofType == null) {
@@ -47,7 +47,7 @@ final class LeaderGuardedMethods extends GuardedMethods<String> {
                             + ", since Spring starts and stops that with the application, whether it leads or not.",
                     "Start its work on LeadershipGainedEvent, and stop it on LeadershipLostEvent. Or put @LeaderOnly at single methods.");
         }
-        return election(ofType, method, type);
+        return guard(ofType, method, type);
     }
 
     /** Such a method would run on each instance. */
@@ -69,6 +69,19 @@ final class LeaderGuardedMethods extends GuardedMethods<String> {
 
     private static boolean isCalledByOthers(Method method) {
         return !Modifier.isPrivate(method.getModifiers()) && !Modifier.isStatic(method.getModifiers());
+    }
+
+    private LeaderGuard guard(LeaderOnly annotation, Method method, Class<?> type) {
+        String election = election(annotation, method, type);
+        try {
+            return new LeaderGuard(
+                    election, TransactionAdvice.fenceOf(beans.resolveEmbeddedValue(annotation.fence()), method));
+        } catch (IllegalArgumentException e) {
+            throw new StartFailure(
+                    "@LeaderOnly at " + GuardPostProcessor.nameOf(type, method) + " is wrong: " + e.getMessage() + ".",
+                    "Correct or remove the attribute fence.",
+                    e);
+        }
     }
 
     private String election(LeaderOnly annotation, Method method, Class<?> type) {

@@ -17,29 +17,29 @@ import org.springframework.util.ClassUtils;
 final class LeaderInterceptor implements MethodInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderInterceptor.class);
 
-    private final GuardedMethods<String> methods;
+    private final GuardedMethods<LeaderGuard> methods;
     private final Function<String, Election> elections;
     /** Elections for which a skipped call is already in the log. Each is logged once, until this instance leads. */
     private final Set<String> skipping = ConcurrentHashMap.newKeySet();
 
-    LeaderInterceptor(GuardedMethods<String> methods, Function<String, Election> elections) {
+    LeaderInterceptor(GuardedMethods<LeaderGuard> methods, Function<String, Election> elections) {
         this.methods = methods;
         this.elections = elections;
     }
 
     @Override
     public Object invoke(MethodInvocation call) throws Throwable {
-        if (Arrays.stream(call.getArguments()).anyMatch(LeadershipEvent.class::isInstance)) {
+        if (isLeadershipListener(call)) {
             return call.proceed();
         }
         Class<?> type = ClassUtils.getUserClass(call.getThis());
         String method = GuardPostProcessor.nameOf(type, call.getMethod());
-        String name = methods.find(call.getMethod(), type).orElseThrow();
+        String name = methods.find(call.getMethod(), type).orElseThrow().election();
         ResultKind kind = ResultKind.of(call.getMethod());
         if (kind != ResultKind.DIRECT) {
             Admission admission = (outer, admitted) -> Admission.grant(admit(method, name, kind, outer), admitted);
             return kind == ResultKind.REACTIVE
-                    ? ReactiveCalls.guard(call, admission)
+                    ? ReactiveCalls.guard(call, admission, Optional.empty())
                     : FutureCalls.guard(call, admission, body -> body);
         }
         Term term = elections.apply(name).term();
@@ -55,7 +55,7 @@ final class LeaderInterceptor implements MethodInterceptor {
             CurrentLock.keepForTransaction(term);
             return call.proceed();
         } catch (Exception failure) {
-            if (isWithin || !term.isOver()) {
+            if (isWithin || !term.isOver() || RejectedCommit.isCauseOf(failure)) {
                 throw failure;
             }
             LOG.debug("{} was interrupted", method, failure);
@@ -67,6 +67,11 @@ final class LeaderInterceptor implements MethodInterceptor {
             }
             work.close();
         }
+    }
+
+    /** Such calls run on every instance. */
+    static boolean isLeadershipListener(MethodInvocation call) {
+        return Arrays.stream(call.getArguments()).anyMatch(LeadershipEvent.class::isInstance);
     }
 
     private Optional<Permit> admit(String method, String name, ResultKind kind, List<Held> outer) {

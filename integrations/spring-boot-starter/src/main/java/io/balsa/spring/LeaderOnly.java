@@ -20,6 +20,8 @@ import java.lang.annotation.Target;
  *       off, another instance is elected.
  *   <li>When the leadership ends while a method runs, its thread is interrupted. The next leader begins after the method has ended,
  *       unless this process lost contact with the cluster. {@link CurrentLock#lease} has the fencing token for what the method writes to.
+ *   <li>A transaction that is not committed when the leadership ends is rolled back. If the method reaches its commit, the caller gets a
+ *       {@link io.balsa.lock.LockLostException}.
  *   <li>A call from work of the leader, when the leadership is over, throws a {@link io.balsa.lock.LockLostException}, so that this work
  *       ends, too.
  *   <li>{@link LeadershipGainedEvent} and {@link LeadershipLostEvent} tell of each change.
@@ -42,4 +44,12 @@ public @interface LeaderOnly {
      * elections share their names. Placeholders of the configuration stand in <code>${…}</code>.
      */
     String value() default "";
+
+    /**
+     * The table of a {@link io.balsa.lock.fencing.JdbcFence}, such as {@code balsa_fence}; none by default. The fence guards the method's
+     * JDBC or JPA transaction before the method runs, so the database itself orders it before the next leader's, or rejects it with a
+     * {@link io.balsa.lock.fencing.StaleTokenException}. The table must exist. A call without such a transaction throws
+     * {@link IllegalStateException}. Placeholders of the configuration stand in <code>${…}</code>.
+     */
+    String fence() default "";
 }

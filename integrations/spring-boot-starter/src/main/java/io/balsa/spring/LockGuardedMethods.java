@@ -34,7 +34,8 @@ final class LockGuardedMethods extends GuardedMethods<LockGuard> {
                     skips,
                     ResultKind.of(method),
                     AnnotatedElementUtils.hasAnnotation(method, Async.class)
-                            || AnnotatedElementUtils.hasAnnotation(type, Async.class));
+                            || AnnotatedElementUtils.hasAnnotation(type, Async.class),
+                    TransactionAdvice.fenceOf(resolved(annotation.fence()), method));
         } catch (RuntimeException e) {
             throw new StartFailure(
                     "@BalsaLock at " + GuardPostProcessor.nameOf(type, method) + " is wrong: " + e.getMessage() + ".",

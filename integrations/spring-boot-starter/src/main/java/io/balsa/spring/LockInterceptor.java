@@ -39,16 +39,22 @@ final class LockInterceptor implements MethodInterceptor {
     private final GuardedMethods<LockGuard> methods;
     private final Supplier<DistributedLock> locks;
     private final Supplier<LockedCalls> calls;
+    private final AdviceProperties properties;
     private final LeftOutRuns leftOut = new LeftOutRuns();
 
     /**
      * @param locks gives the application's locks. The bean may be made at the first call
      * @param calls gives the running calls. The bean may be made at the first call
      */
-    LockInterceptor(GuardedMethods<LockGuard> methods, Supplier<DistributedLock> locks, Supplier<LockedCalls> calls) {
+    LockInterceptor(
+            GuardedMethods<LockGuard> methods,
+            Supplier<DistributedLock> locks,
+            Supplier<LockedCalls> calls,
+            AdviceProperties properties) {
         this.methods = methods;
         this.locks = locks;
         this.calls = calls;
+        this.properties = properties;
     }
 
     @Override
@@ -56,10 +62,13 @@ final class LockInterceptor implements MethodInterceptor {
         Class<?> type = ClassUtils.getUserClass(call.getThis());
         LockGuard guard = methods.find(call.getMethod(), type).orElseThrow();
         if (guard.kind() == ResultKind.REACTIVE) {
-            return ReactiveCalls.guard(call, admission(call, guard, type));
+            return ReactiveCalls.guard(call, admission(call, guard, type), Optional.of(guard.ttl()));
         }
         // A method that joins the transaction of its caller, or runs on an executor, has to stay on this thread.
-        if (guard.kind() == ResultKind.FUTURE && !guard.hasExecutor() && !CurrentLock.isInTransaction()) {
+        if (guard.kind() == ResultKind.FUTURE
+                && !properties.futuresOnCallingThread()
+                && !guard.hasExecutor()
+                && !CurrentLock.isInTransaction()) {
             return FutureCalls.guard(
                     call, admission(call, guard, type), calls.get().decorator());
         }
@@ -83,8 +92,14 @@ final class LockInterceptor implements MethodInterceptor {
             }
             Optional<LockLease> lease;
             try {
-                lease = locks.get().tryAcquire(key, guard.ttl(), guard.patience());
+                // The lock's own exception says if this thread is the holder.
+                lease = guard.skips()
+                        ? locks.get().tryAcquire(key, guard.ttl(), guard.patience())
+                        : Optional.of(locks.get().acquire(key, guard.ttl(), guard.patience()));
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
+            } catch (LockNotAcquiredException held) {
+                leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
+                throw held;
             } catch (RequestException e) {
                 if (call.getMethod().getReturnType() != void.class || !isScheduledRun(type, call.getMethod())) {
                     throw e;
@@ -100,9 +115,6 @@ final class LockInterceptor implements MethodInterceptor {
                     return run(call, lock, work);
                 }
             }
-        }
-        if (!guard.skips()) {
-            throw new LockNotAcquiredException(key, guard.patience());
         }
         LOG.debug("{} is skipped: lock '{}' is held", call.getMethod(), key);
         Object skipped = Skipped.value(call.getMethod());

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
@@ -23,7 +24,8 @@ final class LockedCalls implements SmartLifecycle {
 
     /** @param decorators carry the context of a caller to another thread */
     LockedCalls(List<TaskDecorator> decorators) {
-        this.decorator = new CompositeTaskDecorator(decorators);
+        this.decorator = new CompositeTaskDecorator(
+                Stream.concat(decorators.stream(), CallerContext.decorators()).toList());
     }
 
     /** The calls that hold a lock or wait for one. */
@@ -31,7 +33,7 @@ final class LockedCalls implements SmartLifecycle {
         return works;
     }
 
-    /** The application's task decorators, as one. */
+    /** The application's task decorators and those of {@link CallerContext}, as one. */
     TaskDecorator decorator() {
         return decorator;
     }

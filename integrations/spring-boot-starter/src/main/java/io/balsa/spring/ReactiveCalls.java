@@ -2,11 +2,14 @@ package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.statemachine.session.Registration;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -16,6 +19,7 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.util.context.ContextView;
 
 /**
@@ -30,24 +34,54 @@ final class ReactiveCalls {
 
     private ReactiveCalls() {}
 
-    /** Returns what the method would return, with the same type. */
-    static Object guard(MethodInvocation call, Admission admission) {
-        Method method = call.getMethod();
-        ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance()
+    /**
+     * Returns what the method would return, with the same type.
+     *
+     * @param stallTimeout after this long without demand, a subscriber loses its permit
+     */
+    static Object guard(MethodInvocation call, Admission admission, Optional<Duration> stallTimeout) {
+        ReactiveAdapter adapter = adapterOf(call.getMethod());
+        return adapted(
+                adapter,
+                Flux.deferContextual(context ->
+                        subscription((ProxyMethodInvocation) call, adapter, admission, stallTimeout, context)));
+    }
+
+    /** Calls the method, and makes the commit of the transaction around its publisher depend on the guard's lease. */
+    static Object keepForTransaction(MethodInvocation call, Guard guard) throws Throwable {
+        ReactiveAdapter adapter = adapterOf(call.getMethod());
+        Publisher<Object> work = adapter.toPublisher(call.proceed());
+        return adapted(adapter, Flux.deferContextual(context -> {
+            guard.ownAmong(scopeOf(context)).ifPresent(held -> CallersReactiveTransaction.keep(held, context));
+            return work;
+        }));
+    }
+
+    private static List<Held> scopeOf(ContextView context) {
+        return context.getOrDefault(Scope.class, new Scope(List.of())).held();
+    }
+
+    private static ReactiveAdapter adapterOf(Method method) {
+        return ReactiveAdapterRegistry.getSharedInstance()
                 .getAdapter(
                         !ResultKind.isSuspending(method)
                                 ? method.getReturnType()
                                 : ResultKind.suspendsForFlow(method) ? Flux.class : Mono.class);
-        Flux<Object> guarded = Flux.deferContextual(
-                context -> subscription((ProxyMethodInvocation) call, adapter, admission, context));
+    }
+
+    private static Object adapted(ReactiveAdapter adapter, Flux<Object> guarded) {
         // Mono.from would cancel the work after its value, and with it a transaction that is about to commit.
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }
 
     private static Flux<Object> subscription(
-            ProxyMethodInvocation call, ReactiveAdapter adapter, Admission admission, ContextView context) {
+            ProxyMethodInvocation call,
+            ReactiveAdapter adapter,
+            Admission admission,
+            Optional<Duration> stallTimeout,
+            ContextView context) {
         List<Held> outer = Stream.of(
-                        context.getOrDefault(Scope.class, new Scope(List.of())).held(),
+                        scopeOf(context),
                         CurrentLock.all(),
                         CurrentLock.HAS_TRANSACTIONS ? CallersReactiveTransaction.held(context) : List.<Held>of())
                 .flatMap(List::stream)
@@ -73,7 +107,10 @@ final class ReactiveCalls {
                     if (CurrentLock.HAS_TRANSACTIONS) {
                         CallersReactiveTransaction.keep(permit.held(), context);
                     }
-                    return under(permit, outer, start.around(body(call, adapter, permit, outer)));
+                    Flux<Object> work = under(permit, outer, start.around(body(call, adapter, permit, outer)));
+                    return stallTimeout
+                            .map(timeout -> revokedIfStalled(work, permit, timeout))
+                            .orElse(work);
                 })
                 .doFinally(signal -> {
                     request.cancel(false);
@@ -109,6 +146,18 @@ final class ReactiveCalls {
                         ? end(permit, null)
                         : Mono.error(permit.revoked().join())))
                 .doFinally(signal -> loss.close());
+    }
+
+    private static Flux<Object> revokedIfStalled(Flux<Object> work, Permit permit, Duration timeout) {
+        Runnable revoke = () -> {
+            LockLostException lost = new LockLostException(permit.held().lease().key());
+            lost.initCause(new TimeoutException("the subscriber neither requested nor cancelled for "
+                    + timeout.toMillis() + " ms, the lock's TTL; raise the ttl if it is only slow"));
+            permit.revoke(lost);
+        };
+        Duration interval = timeout.dividedBy(StallWatch.CHECKS);
+        return work.transform(Operators.<Object, Object>lift((source, subscriber) ->
+                new StallWatch<>(subscriber, check -> ApplicationThreads.schedule(interval, check), revoke)));
     }
 
     private static Mono<Object> end(Permit permit, Throwable failure) {

@@ -29,7 +29,12 @@ class GuardPostProcessorTest {
 
     private void process(Object bean) {
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
-                "@BalsaLock", methods, new LockInterceptor(methods, () -> null, () -> null), guard -> {}, 0);
+                "@BalsaLock",
+                methods,
+                new LockInterceptor(methods, () -> null, () -> null, new AdviceProperties(null, false)),
+                guard -> {},
+                new AdviceProperties(null, false),
+                0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         processor.postProcessAfterInitialization(bean, "bean");
     }
@@ -247,7 +252,9 @@ class GuardPostProcessorTest {
         environment
                 .getPropertySources()
                 .addFirst(new MapPropertySource("a", Map.of("spring.application.name", "shop")));
-        assertThat(new LeaderGuardedMethods(beans).of(NoName.class)).containsValue("shop-leader");
+        assertThat(new LeaderGuardedMethods(beans).of(NoName.class).values())
+                .extracting(LeaderGuard::election)
+                .containsExactly("shop-leader");
     }
 
     /** Otherwise all calls fail for a while after an instance has died. */

@@ -51,8 +51,13 @@ class LeaderScopeTest extends OneNodeTest {
     @SuppressWarnings("unchecked")
     private static <T> T guarded(T bean, Elections elections) {
         LeaderGuardedMethods methods = new LeaderGuardedMethods(new DefaultListableBeanFactory());
-        GuardPostProcessor<String> processor = new GuardPostProcessor<>(
-                "@LeaderOnly", methods, new LeaderInterceptor(methods, elections::join), elections::join, 0);
+        GuardPostProcessor<LeaderGuard> processor = new GuardPostProcessor<>(
+                "@LeaderOnly",
+                methods,
+                new LeaderInterceptor(methods, elections::join),
+                guard -> elections.join(guard.election()),
+                new AdviceProperties(null, false),
+                0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");
     }

@@ -90,7 +90,12 @@ class LockScopeTest extends OneNodeTest {
     private <T> T guarded(T bean) {
         LockGuardedMethods methods = new LockGuardedMethods(new DefaultListableBeanFactory());
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
-                "@BalsaLock", methods, new LockInterceptor(methods, () -> locks, () -> calls), guard -> {}, 0);
+                "@BalsaLock",
+                methods,
+                new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false)),
+                guard -> {},
+                new AdviceProperties(null, false),
+                0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");
     }

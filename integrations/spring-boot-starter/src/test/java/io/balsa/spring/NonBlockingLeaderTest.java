@@ -77,8 +77,13 @@ class NonBlockingLeaderTest extends OneNodeTest {
 
     @SuppressWarnings("unchecked")
     private <T> T guarded(T bean) {
-        GuardPostProcessor<String> processor = new GuardPostProcessor<>(
-                "@LeaderOnly", methods, new LeaderInterceptor(methods, elections::join), elections::join, 0);
+        GuardPostProcessor<LeaderGuard> processor = new GuardPostProcessor<>(
+                "@LeaderOnly",
+                methods,
+                new LeaderInterceptor(methods, elections::join),
+                guard -> elections.join(guard.election()),
+                new AdviceProperties(null, false),
+                0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");
     }

@@ -12,7 +12,10 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.session.LockId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -21,17 +24,26 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.reactivestreams.Subscription;
+import org.slf4j.MDC;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -39,6 +51,7 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.adapter.JdkFlowAdapter;
 import reactor.core.Disposable;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -63,7 +76,7 @@ class NonBlockingLockTest extends OneNodeTest {
     private static DistributedLock locks;
 
     private final LockedCalls calls = new LockedCalls(List.of(PASS_USER));
-    private final Work work = guarded(new Work());
+    private final Work work = guarded(new Work(), new AdviceProperties(null, false));
 
     /** Each method runs the code that the test gives it. */
     static class Work {
@@ -113,6 +126,11 @@ class NonBlockingLockTest extends OneNodeTest {
                     Mono.just(CurrentLock.lease().key()));
         }
 
+        @BalsaLock(value = "a", ttl = "1s")
+        Flux<Integer> endless() {
+            return Flux.range(0, Integer.MAX_VALUE);
+        }
+
         @Async
         @BalsaLock("a")
         CompletableFuture<Thread> onExecutor() {
@@ -144,10 +162,15 @@ class NonBlockingLockTest extends OneNodeTest {
     }
 
     @SuppressWarnings("unchecked")
-    private <T> T guarded(T bean) {
+    private <T> T guarded(T bean, AdviceProperties properties) {
         LockGuardedMethods methods = new LockGuardedMethods(new DefaultListableBeanFactory());
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
-                "@BalsaLock", methods, new LockInterceptor(methods, () -> locks, () -> calls), guard -> {}, 0);
+                "@BalsaLock",
+                methods,
+                new LockInterceptor(methods, () -> locks, () -> calls, properties),
+                guard -> {},
+                properties,
+                0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");
     }
@@ -387,6 +410,80 @@ class NonBlockingLockTest extends OneNodeTest {
         Mono<LockLease> lost = work.mono(ReactiveCurrentLock::lease).doOnNext(NonBlockingLockTest::takeAway);
         assertFails(transaction.transactional(lost).toFuture(), LockLostException.class);
         assertThat(commits.all).hasValue(1);
+    }
+
+    @Test
+    void theMethodsOwnReactiveTransactionIsNotCommittedWithoutTheLock() {
+        Commits commits = new Commits();
+        ProxyFactory proxies = new ProxyFactory(new Work());
+        proxies.addAdvice(new TransactionInterceptor(commits, new MatchAlwaysTransactionAttributeSource()));
+        Work transactional = guarded((Work) proxies.getProxy(), new AdviceProperties(null, false));
+        assertThat(transactional.mono(() -> Mono.just("done")).block()).isEqualTo("done");
+        assertThat(commits.underLock).hasValue(1);
+
+        // A release calls no listener, so nothing cancels the work, as right after a pause.
+        Mono<Boolean> lost =
+                transactional.mono(() -> ReactiveCurrentLock.lease().map(LockLease::release));
+        assertFails(lost.toFuture(), LockLostException.class);
+        assertThat(commits.all).hasValue(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void aSubscriberThatNeitherRequestsNorCancelsLosesTheLock() {
+        CompletableFuture<Object> result = new CompletableFuture<>();
+        work.endless().subscribe(new BaseSubscriber<>() {
+            @Override
+            protected void hookOnSubscribe(Subscription subscription) {
+                request(1);
+            }
+
+            @Override
+            protected void hookOnError(Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+        });
+        assertFails(result, LockLostException.class);
+    }
+
+    @Test
+    void aFutureHasTheCallersMdcAndLocale() {
+        MDC.put("request", "17");
+        LocaleContextHolder.setLocale(Locale.KOREA);
+        CompletableFuture<String> seen = work.future(
+                () -> CompletableFuture.completedFuture(MDC.get("request") + " " + LocaleContextHolder.getLocale()));
+        MDC.clear();
+        LocaleContextHolder.resetLocaleContext();
+        assertThat(seen).succeedsWithin(PATIENCE).isEqualTo("17 ko_KR");
+    }
+
+    @Test
+    void aSettingKeepsFuturesOnTheCallingThread() {
+        Work blocking = guarded(new Work(), new AdviceProperties(null, true));
+        assertThat(blocking.future(() -> CompletableFuture.completedFuture(Thread.currentThread())))
+                .succeedsWithin(PATIENCE)
+                .isSameAs(Thread.currentThread());
+    }
+
+    @Test
+    void theOrderDecidesWhichAdviceRunsUnderTheLock() {
+        List<String> seen = new ArrayList<>();
+        for (Integer order : Arrays.asList(null, 15, 25)) {
+            ProxyFactory proxies = new ProxyFactory(new Work());
+            for (int other : List.of(10, 20)) {
+                DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor((MethodInterceptor) call -> {
+                    seen.add(other + (CurrentLock.all().isEmpty() ? " outside" : " inside"));
+                    return call.proceed();
+                });
+                advisor.setOrder(other);
+                proxies.addAdvisor(advisor);
+            }
+            guarded((Work) proxies.getProxy(), new AdviceProperties(order, false))
+                    .futureToken()
+                    .join();
+        }
+        assertThat(seen)
+                .containsExactly("10 inside", "20 inside", "10 outside", "20 inside", "10 outside", "20 outside");
     }
 
     private static final class Commits extends AbstractReactiveTransactionManager {

@@ -1,0 +1,15 @@
+package io.balsa.spring;
+
+import io.balsa.lock.fencing.JdbcFence;
+import java.util.List;
+import java.util.Optional;
+
+/** The content of {@link LeaderOnly} at one method. */
+record LeaderGuard(String election, Optional<JdbcFence> fence) implements Guard {
+    @Override
+    public Optional<Held> ownAmong(List<Held> held) {
+        return held.stream()
+                .filter(each -> each instanceof Term && each.lease().key().equals(election))
+                .findFirst();
+    }
+}

@@ -1,0 +1,25 @@
+package io.balsa.spring;
+
+import io.balsa.lock.LockLostException;
+
+/** The cause of a {@link LockLostException} that rolled a transaction back. */
+final class RejectedCommit extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private RejectedCommit() {
+        super("the transaction is rolled back, because the lock was lost before its commit", null, false, false);
+    }
+
+    /** Called before a commit. */
+    static void throwIfLost(Held held) {
+        if (held.isLost()) {
+            LockLostException lost = new LockLostException(held.lease().key());
+            lost.initCause(new RejectedCommit());
+            throw lost;
+        }
+    }
+
+    static boolean isCauseOf(Exception failure) {
+        return failure.getCause() instanceof RejectedCommit;
+    }
+}

@@ -71,7 +71,7 @@ public interface DistributedLock extends AutoCloseable {
      * @throws LockNotAcquiredException if it was not free in time
      */
     default LockLease acquire(String key, Duration ttl, Duration wait) {
-        return tryAcquire(key, ttl, wait).orElseThrow(() -> new LockNotAcquiredException(key, wait));
+        return tryAcquire(key, ttl, wait).orElseThrow(() -> SelfWaits.notAcquired(this, key, wait));
     }
 
     /** Like {@link #acquire(String, Duration)}. */

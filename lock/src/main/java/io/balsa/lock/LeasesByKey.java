@@ -194,6 +194,14 @@ final class LeasesByKey {
         return wasHeld.get();
     }
 
+    /** Whether a valid lease was requested by the calling thread. */
+    boolean isHeldByCaller(String key, boolean onlyBlocking) {
+        return held.containsKey(key)
+                && newest(key, origin -> origin.isOf(Thread.currentThread()) && (origin.isBlocking || !onlyBlocking))
+                        .filter(BackendLease::isValid)
+                        .isPresent();
+    }
+
     /** All held leases. */
     List<BackendLease> all() {
         return held.values().stream().flatMap(List::stream).toList();

@@ -17,6 +17,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Offers the locks of any {@link LockBackend} as leases: measures their time, renews them, reports their loss, and counts
@@ -31,6 +33,7 @@ public final class LeasingLock implements DistributedLock {
     /** Longer waits count as this one, so that no backend has an overflow. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(3_650);
 
+    private static final Logger LOG = LoggerFactory.getLogger(LeasingLock.class);
     private static final String PACKAGE = LeasingLock.class.getPackageName() + ".";
 
     private final LockBackend backend;
@@ -41,12 +44,14 @@ public final class LeasingLock implements DistributedLock {
     private final LeasesByKey leases;
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+    private volatile boolean hasWarnedOfSelfWait;
 
     LeasingLock(LockBackend backend, LockOptions options, LeaseTimer timer) {
         this.backend = Objects.requireNonNull(backend, "backend");
         this.options = Objects.requireNonNull(options, "options");
         this.timer = timer;
         this.leases = new LeasesByKey(timer);
+        SelfWaits.add(this);
     }
 
     /** Offers the locks of a backend, which is closed with them. */
@@ -60,8 +65,29 @@ public final class LeasingLock implements DistributedLock {
         return backend.capabilities().contains(capability);
     }
 
+    boolean isExclusive() {
+        return backend.isExclusive();
+    }
+
+    /** Whether a key is known to name the same lock in both objects. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean sharesKeysWith(LeasingLock other) {
+        return this == other
+                || (backend instanceof NativeBackend own
+                        && other.backend instanceof NativeBackend theirs
+                        && own.session() == theirs.session());
+    }
+
+    boolean isHeldByCaller(String key, boolean onlyBlocking) {
+        return leases.isHeldByCaller(key, onlyBlocking);
+    }
+
     @Override
     public Optional<LockLease> tryAcquire(String key, Duration ttl, Duration wait) {
+        if (!wait.isZero() && !hasWarnedOfSelfWait && isExclusive() && isHeldByCaller(key, false)) {
+            hasWarnedOfSelfWait = true;
+            LOG.warn("unless it has handed its lease to another thread, {}", SelfWaits.explanation(key));
+        }
         return LockFutures.joinOrCancel(begin(key, ttl, wait, leases.asks(key, true)), "acquire lock '" + key + "'");
     }
 
@@ -250,6 +276,7 @@ public final class LeasingLock implements DistributedLock {
      */
     void close(Duration patience) {
         closed = true;
+        SelfWaits.remove(this);
         List.copyOf(waiting).forEach(future -> future.completeExceptionally(closedFailure()));
         leases.all().forEach(BackendLease::beginRelease);
         try {

@@ -8,10 +8,17 @@ public final class LockNotAcquiredException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public LockNotAcquiredException(String key, Duration wait) {
-        super(
-                wait.isZero()
-                        ? "the lock '" + key + "' is held by another; wait for it, or try later"
-                        : "the lock '" + key + "' was not free within " + Durations.toMillis(wait)
-                                + " ms; wait longer, or try later");
+        super(message(key, wait));
+    }
+
+    LockNotAcquiredException(String key, Duration wait, String hint) {
+        super(message(key, wait) + " (" + hint + ")");
+    }
+
+    private static String message(String key, Duration wait) {
+        return wait.isZero()
+                ? "the lock '" + key + "' is held by another; wait for it, or try later"
+                : "the lock '" + key + "' was not free within " + Durations.toMillis(wait)
+                        + " ms; wait longer, or try later";
     }
 }

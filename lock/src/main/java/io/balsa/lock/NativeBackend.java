@@ -50,6 +50,10 @@ final class NativeBackend implements LockBackend {
         this.form = form;
     }
 
+    Session session() {
+        return session;
+    }
+
     @Override
     public String name() {
         return "native";

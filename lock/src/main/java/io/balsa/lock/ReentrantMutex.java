@@ -65,7 +65,7 @@ public final class ReentrantMutex implements AutoCloseable {
      */
     public void acquire(Duration ttl, Duration wait) {
         if (!tryAcquire(ttl, wait)) {
-            throw new LockNotAcquiredException(key, wait);
+            throw SelfWaits.notAcquired(locks, key, wait);
         }
     }
 

@@ -2,10 +2,10 @@ package io.balsa.lock;
 
 import io.balsa.raft.client.NotAppliedException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -13,6 +13,10 @@ import java.util.concurrent.locks.Lock;
 /**
  * Adapts a {@link DistributedLock} to the JDK's {@link Lock}. It is reentrant, and owned by the thread that locked it. Use it for
  * code that needs a {@link Lock}; otherwise prefer {@link LockLease}, which reports a loss.
+ *
+ * <p>All objects for one key of one {@link DistributedLock} are the same lock: a thread reenters it, and unlocks it, through any of them.
+ * Reentering keeps the first TTL. A thread that has acquired the key in another way, such as a lease or a read lock of the same session, gets
+ * an {@link IllegalStateException} instead of waiting for itself.
  *
  * <p>Unlike a lock of the JDK, this lock can be lost. {@link #unlock} then throws {@link LockLostException}, but the work is
  * already done. Use {@link #lease} to hear of a loss earlier. Use locks with automatic renewal
@@ -35,11 +39,14 @@ public final class ThreadBoundLock implements Lock {
 
     private final DistributedLock locks;
     private final String key;
+    private final Name name;
     private final Duration ttl;
     private final Duration waitPiece;
 
-    /** The hold of each thread. A thread that lost the lock may be here together with the next owner. */
-    private final Map<Thread, Hold> holds = new ConcurrentHashMap<>();
+    /** The holds of each thread, shared by all objects with the same name. A thread keeps a lost lock until it unlocks it. */
+    private static final ThreadLocal<Map<Name, Hold>> HOLDS = new ThreadLocal<>();
+
+    private record Name(DistributedLock locks, String key) {}
 
     /** The lease of one thread, and how often the thread has locked it. */
     private static final class Hold {
@@ -60,6 +67,7 @@ public final class ThreadBoundLock implements Lock {
     public ThreadBoundLock(DistributedLock locks, String key, Duration ttl) {
         this.locks = Objects.requireNonNull(locks, "locks");
         this.key = Objects.requireNonNull(key, "key");
+        this.name = new Name(locks, key);
         this.ttl = Objects.requireNonNull(ttl, "ttl");
         this.waitPiece = locks.supports(Capability.FAIRNESS) ? FAIR_WAIT_PIECE : WAIT_PIECE;
     }
@@ -137,7 +145,7 @@ public final class ThreadBoundLock implements Lock {
     }
 
     private boolean acquire(Duration wait) {
-        Hold held = holds.get(Thread.currentThread());
+        Hold held = hold();
         if (held != null) {
             if (!held.lease.isValid()) {
                 throw new LockLostException(key);
@@ -145,9 +153,23 @@ public final class ThreadBoundLock implements Lock {
             held.count = Math.addExact(held.count, 1);
             return true;
         }
+        if (!wait.isZero() && SelfWaits.isCertain(locks, key)) {
+            throw new IllegalStateException(SelfWaits.explanation(key));
+        }
         Optional<LockLease> acquired = locks.tryAcquire(key, ttl, wait);
-        acquired.ifPresent(lease -> holds.put(Thread.currentThread(), new Hold(lease)));
+        if (acquired.isPresent()) {
+            if (HOLDS.get() == null) {
+                HOLDS.set(new HashMap<>());
+            }
+            HOLDS.get().put(name, new Hold(acquired.get()));
+        }
         return acquired.isPresent();
+    }
+
+    /** Null if the calling thread has not locked this lock. */
+    private Hold hold() {
+        Map<Name, Hold> holds = HOLDS.get();
+        return holds == null ? null : holds.get(name);
     }
 
     /**
@@ -158,7 +180,7 @@ public final class ThreadBoundLock implements Lock {
      */
     @Override
     public void unlock() {
-        Hold held = holds.get(Thread.currentThread());
+        Hold held = hold();
         if (held == null) {
             throw new IllegalMonitorStateException("lock '" + key + "' is not locked by this thread");
         }
@@ -166,7 +188,11 @@ public final class ThreadBoundLock implements Lock {
         if (held.count > 0) {
             return;
         }
-        holds.remove(Thread.currentThread());
+        HOLDS.get().remove(name);
+        if (HOLDS.get().isEmpty()) {
+            // The thread may belong to a pool that outlives the application's class loader.
+            HOLDS.remove();
+        }
         if (!held.lease.release()) {
             throw new LockLostException(key);
         }
@@ -174,12 +200,12 @@ public final class ThreadBoundLock implements Lock {
 
     /** Whether the calling thread has locked this lock and not unlocked it yet. The lock may be lost nevertheless. */
     public boolean isHeldByCurrentThread() {
-        return holds.containsKey(Thread.currentThread());
+        return hold() != null;
     }
 
     /** The lease of the calling thread; empty if it has not locked this lock. */
     public Optional<LockLease> lease() {
-        return Optional.ofNullable(holds.get(Thread.currentThread())).map(held -> held.lease);
+        return Optional.ofNullable(hold()).map(held -> held.lease);
     }
 
     /** Not supported. */

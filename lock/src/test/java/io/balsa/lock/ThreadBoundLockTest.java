@@ -15,8 +15,8 @@ class ThreadBoundLockTest {
 
     private final ManualLeaseTimer time = new ManualLeaseTimer();
     private final FakeSession session = new FakeSession(time);
-    private final ThreadBoundLock lock = new ThreadBoundLock(
-            new LeasingLock(new NativeBackend(session), LockOptions.defaults(), time), "orders", TTL);
+    private final DistributedLock locks = new LeasingLock(new NativeBackend(session), LockOptions.defaults(), time);
+    private final ThreadBoundLock lock = new ThreadBoundLock(locks, "orders", TTL);
 
     private static void inAnotherThread(Runnable action) throws Exception {
         CompletableFuture.runAsync(action, task -> new Thread(task).start()).get(1, TimeUnit.MINUTES);
@@ -43,6 +43,21 @@ class ThreadBoundLockTest {
         assertThat(session.released).hasSize(1);
         assertThat(lock.isHeldByCurrentThread()).isFalse();
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
+    @Test
+    void objectsOfOneNameAreOneLock() {
+        ThreadBoundLock same = new ThreadBoundLock(locks, "orders", TTL);
+        lock.lock();
+        same.lock();
+        assertThat(session.acquisitions()).isEqualTo(1);
+        assertThat(new ThreadBoundLock(locks, "stock", TTL).isHeldByCurrentThread())
+                .isFalse();
+        same.unlock();
+        assertThat(session.released).isEmpty();
+        new ThreadBoundLock(locks, "orders", TTL).unlock();
+        assertThat(session.released).hasSize(1);
+        assertThat(lock.isHeldByCurrentThread()).isFalse();
     }
 
     @Test

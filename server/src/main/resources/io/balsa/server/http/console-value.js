@@ -218,13 +218,19 @@ function setDraft(key, draft) {
   showButtons(key);
 }
 
-function write(name, {revision, isDelete, newline}, remainingMillis) {
+// By the names under which Spring applications import YAML. A key named data, as in Consul, may also hold properties.
+function looksLikeYaml(name, text) {
+  return /\.ya?ml$/i.test(name) || /(^|\/)data(-[^/]+)?$/.test(name) && /^[\w.-]+:(\s|$)/m.test(text);
+}
+
+function write(name, {revision, isDelete, newline, sentText, invalidText}, remainingMillis) {
   const send = (method, path, fields) => request(path, {
     method, headers: {'Content-Type': 'application/json'}, body: JSON.stringify(fields), signal: AbortSignal.timeout(TIMEOUT_MILLIS),
   });
   if (isDelete) return send('POST', '/v1/transaction', {when: [{key: name, hasRevision: revision}], then: [{delete: name}]});
   return send('PUT', `/v1/key?name=${encodeURIComponent(name)}`, {
-    value: element('key-text').value.replaceAll('\n', newline),
+    value: sentText.replaceAll('\n', newline),
+    ...sentText !== invalidText && looksLikeYaml(name, sentText) && {checkYaml: true},
     ...revision === undefined ? {expectAbsent: true} : {expectRevision: revision},
     ...remainingMillis !== undefined && {ttl: `${Math.floor(remainingMillis / 1000)}s${Math.max(1, remainingMillis) % 1000}ms`},
   });
@@ -236,6 +242,9 @@ function showFailure(key, failure) {
   let problem = `Nothing was changed: ${failure.message}`;
   if (failure.status === undefined || failure.status >= 500 && failure.status !== 503 && failure.status !== 507) {
     problem = 'The change may or may not have been made: there was no response in time. Check the value, or try again, which is safe.';
+  } else if (failure.code === 'not_yaml') {
+    draft.invalidText = draft.sentText;
+    problem = `Nothing was saved: ${failure.message}. Correct it, or save again to store it as it is.`;
   } else if (failure.code === 'mismatch' && key.name === undefined) {
     problem = 'Nothing was changed: this key already exists.';
   } else if (failure.code === 'mismatch' && draft.isDelete) {
@@ -257,6 +266,7 @@ element('key-editor').addEventListener('submit', async event => {
   if (draft.isInFlight) return;
   const name = key.name ?? element('key-new-name').value;
   draft.isInFlight = true;
+  draft.sentText = element('key-text').value;
   const failure = await write(name, draft, key.current?.remainingMillis).then(() => undefined, reason => reason);
   draft.isInFlight = false;
   keyList.refresh();

@@ -33,7 +33,8 @@ final class HttpValues {
                     "PUT",
                     KEY,
                     false,
-                    Inputs.of("name").withBody("value", "valueBase64", "expectAbsent", "expectRevision", "ttl"),
+                    Inputs.of("name")
+                            .withBody("value", "valueBase64", "expectAbsent", "expectRevision", "ttl", "checkYaml"),
                     HttpValues::put),
             new Served("DELETE", KEY, false, Inputs.of("name"), HttpValues::delete),
             new Served("GET", COUNTER, false, Inputs.of("name").optional("consistency"), HttpValues::count),
@@ -80,6 +81,9 @@ final class HttpValues {
     private static CompletableFuture<Page> put(StateClient client, ApiRequest request) {
         String key = request.parameter("name");
         byte[] value = value(request);
+        if (request.body().flag("checkYaml")) {
+            YamlSyntax.check(value);
+        }
         Optional<Long> revision = request.body().number("expectRevision");
         Optional<Lifetime> lifetime = request.body().duration("ttl").map(Lifetime::of);
         if (request.body().flag("expectAbsent")) {

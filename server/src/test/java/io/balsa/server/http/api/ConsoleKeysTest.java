@@ -105,6 +105,22 @@ class ConsoleKeysTest {
     }
 
     @Test
+    void invalidYamlIsSavedOnlyAfterAWarning() {
+        values.put("yaml/shop.yaml", "a: 1\n");
+        open("yaml/", "shop.yaml");
+        edit("a: 1\n b: 2\n");
+        browser.click("#key", "Save");
+        awaitAll("#key-problem", "not valid YAML: line 2");
+        browser.fill("#key-text", "a: 1\na: 2\n");
+        browser.click("#key", "Save");
+        awaitAll("#key-problem", "duplicate key 'a'");
+        assertThat(stored("yaml/shop.yaml").text()).isEqualTo("a: 1\n");
+
+        browser.click("#key", "Save");
+        awaitAll("#key-value", "a: 2");
+    }
+
+    @Test
     void keysAreFoldersWithPages() {
         IntStream.range(1_000, 1_250)
                 .mapToObj(i -> values.putAsync("many/keys/k" + i, new byte[0]))

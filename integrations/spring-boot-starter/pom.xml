@@ -112,6 +112,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For {cipher} values. Applications get it with spring-cloud-context. -->
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+      <version>6.5.11</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>

@@ -64,10 +64,13 @@ final class AutoMode {
         }
     }
 
-    /** Matches if the instance runs a node. */
+    /** Matches if the instance runs a node. AOT processing must match too, since one build serves nodes and clients. */
     static final class IsNode implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            if (Launch.isAotProcessing()) {
+                return true;
+            }
             Binder binder = Binder.get(context.getEnvironment());
             BalsaProperties.Mode mode =
                     binder.bind("balsa.mode", BalsaProperties.Mode.class).orElse(BalsaProperties.Mode.EMBEDDED);

@@ -38,14 +38,17 @@ public class BalsaAutoConfiguration {
         @Bean(destroyMethod = "close")
         EmbeddedNode balsaEmbeddedNode(
                 BalsaProperties properties, Environment environment, ObjectProvider<NodeTracing> tracing) {
-            return EmbeddedNode.start(properties, environment, Optional.ofNullable(tracing.getIfAvailable()));
+            // After AOT processing, a client has these definitions too, but no beans.
+            return properties.mode() == BalsaProperties.Mode.EMBEDDED
+                    ? EmbeddedNode.start(properties, environment, Optional.ofNullable(tracing.getIfAvailable()))
+                    : null;
         }
 
         @Bean(destroyMethod = "")
         // Also in an application with lazy beans, because the other nodes need this one.
         @Lazy(false)
-        CoordinationNode balsaNode(EmbeddedNode embedded) {
-            return embedded.node();
+        CoordinationNode balsaNode(Optional<EmbeddedNode> embedded) {
+            return embedded.map(EmbeddedNode::node).orElse(null);
         }
     }
 

@@ -2,10 +2,19 @@ package io.balsa.spring;
 
 import io.balsa.raft.adapter.HostAndPort;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Reads the addresses at which a client finds its cluster. */
 final class ClientAddresses {
+    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1]):\\d+");
+
     private ClientAddresses() {}
+
+    /** Whether the application is a client of servers on its own host. Resolves no name. */
+    static boolean areLoopback(BalsaProperties properties) {
+        return properties.mode() == BalsaProperties.Mode.CLIENT
+                && properties.nodes().values().stream().allMatch(LOOPBACK.asMatchPredicate());
+    }
 
     /**
      * Returns the addresses in the form that a session takes.

@@ -13,6 +13,7 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.ConfigDataResource;
+import org.springframework.boot.context.config.Profiles;
 import org.springframework.core.env.MapPropertySource;
 
 /**
@@ -39,8 +40,9 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Keys
         private final String prefix;
         private final Optional<File> file;
         private final boolean mayBeMissing;
+        private final boolean isOfProfiles;
 
-        Keys(String written, boolean mayBeMissing) {
+        Keys(String written, boolean mayBeMissing, boolean isOfProfiles) {
             Matcher name = FILE.matcher(written);
             if (name.matches()) {
                 String extension = Objects.requireNonNullElse(name.group(3), name.group(4));
@@ -54,6 +56,17 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Keys
                 this.file = Optional.empty();
             }
             this.mayBeMissing = mayBeMissing;
+            this.isOfProfiles = isOfProfiles;
+        }
+
+        /** Whether these are the files of the active profiles, which have a place of their own. */
+        boolean isOfProfiles() {
+            return isOfProfiles;
+        }
+
+        /** The name of the property source. */
+        String sourceName() {
+            return this + (isOfProfiles ? " (profiles)" : "");
         }
 
         /** For a file, its key without the extension. Otherwise with a slash at the end, unless it is empty. */
@@ -71,14 +84,18 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Keys
             return mayBeMissing;
         }
 
+        /** Spring Boot loads only the first of equal resources, so an optional one must not equal a required one. */
         @Override
         public boolean equals(Object other) {
-            return other instanceof Keys that && path.equals(that.path);
+            return other instanceof Keys that
+                    && path.equals(that.path)
+                    && mayBeMissing == that.mayBeMissing
+                    && isOfProfiles == that.isOfProfiles;
         }
 
         @Override
         public int hashCode() {
-            return path.hashCode();
+            return Objects.hash(path, mayBeMissing, isOfProfiles);
         }
 
         @Override
@@ -92,7 +109,7 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Keys
         private final Keys keys;
 
         Place(Keys keys) {
-            super(keys + " (import)", Map.of());
+            super(keys.sourceName() + (keys.mayBeMissing() ? " (optional import)" : " (import)"), Map.of());
             this.keys = keys;
         }
 
@@ -108,11 +125,20 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Keys
 
     @Override
     public List<Keys> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return List.of(new Keys(location.getNonPrefixedValue(PREFIX), location.isOptional()));
+        return List.of(new Keys(location.getNonPrefixedValue(PREFIX), location.isOptional(), false));
+    }
+
+    @Override
+    public List<Keys> resolveProfileSpecific(
+            ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+        Keys keys = new Keys(location.getNonPrefixedValue(PREFIX), location.isOptional(), true);
+        return keys.file().isPresent() ? List.of(keys) : List.of();
     }
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Keys keys) {
-        return new ConfigData(List.of(new Place(keys)));
+        List<Place> place = List.of(new Place(keys));
+        // The option ranks them above the application's own files for these profiles.
+        return keys.isOfProfiles() ? new ConfigData(place, ConfigData.Option.PROFILE_SPECIFIC) : new ConfigData(place);
     }
 }

@@ -44,7 +44,9 @@ final class ConfigImportListener implements ApplicationListener<ApplicationEvent
                 // In the place of that of BalsaAutoConfiguration. It is closed after all beans that use it.
                 DefaultListableBeanFactory beans = (DefaultListableBeanFactory)
                         initialized.getApplicationContext().getBeanFactory();
-                beans.registerSingleton("balsaNode", node);
+                beans.registerSingleton("balsaNode", node.node());
+                // Code from AOT processing defines this bean unconditionally, and would start a second node.
+                beans.registerSingleton("balsaEmbeddedNode", node);
                 beans.registerDisposableBean("balsaNode", imported::closeNode);
             });
         } else if (event instanceof ApplicationStartedEvent started) {

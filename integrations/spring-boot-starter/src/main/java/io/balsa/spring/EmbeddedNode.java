@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
@@ -17,11 +18,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 
 /** The node that the application's configuration describes, with its parts. Errors name the properties as the configuration does. */
 final class EmbeddedNode implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
+
     /** The names of options in messages of the node, each with the name of the property. */
     private static final Map<String, String> PROPERTIES = Map.of(
             "heartbeatInterval", "balsa.network.heartbeat-interval",
@@ -60,7 +68,10 @@ final class EmbeddedNode implements AutoCloseable {
 
     /** @throws StartFailure for errors that the user of the application can correct */
     static EmbeddedNode start(BalsaProperties properties, Environment environment, Optional<NodeTracing> tracing) {
-        EmbeddedNode embedded = new EmbeddedNode(properties, NodeProperties.of(environment));
+        NodeProperties more = NodeProperties.of(environment);
+        EmbeddedNode embedded = !properties.inMemory() && Launch.isTestOnRealData(environment)
+                ? standIn(properties, more)
+                : new EmbeddedNode(properties, more);
         embedded.check();
         try {
             embedded.start(tracing);
@@ -69,6 +80,34 @@ final class EmbeddedNode implements AutoCloseable {
             embedded.close();
             throw embedded.explained(e);
         }
+    }
+
+    /** A cluster of its own. It uses none of the real node's files, ports, peers and keys. */
+    private static EmbeddedNode standIn(BalsaProperties real, NodeProperties more) {
+        LOG.info(
+                "this test gets an empty node in memory, instead of the one in {}; to use that one, set balsa.testing.redirect=false",
+                real.dataDirectory());
+        String id = Objects.requireNonNullElse(real.nodeId(), "test");
+        Map<String, Object> values = Map.of(
+                "node-id",
+                id,
+                "nodes[" + id + "]",
+                "127.0.0.1:" + LocalPorts.free(),
+                "cluster-id",
+                real.clusterId(),
+                "in-memory",
+                true);
+        Binder binder = new Binder(new MapConfigurationPropertySource(values));
+        NodeProperties defaults = binder.bindOrCreate("", NodeProperties.class);
+        return new EmbeddedNode(
+                binder.bindOrCreate("", BalsaProperties.class),
+                new NodeProperties(
+                        false,
+                        defaults.encryption(),
+                        defaults.audit(),
+                        more.healthCheck(),
+                        defaults.transactions(),
+                        more.cap()));
     }
 
     private synchronized void start(Optional<NodeTracing> tracing) {

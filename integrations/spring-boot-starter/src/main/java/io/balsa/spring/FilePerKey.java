@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,16 +41,25 @@ final class FilePerKey implements KeyLayout {
     /** The keys without the prefix, in ascending precedence. */
     private final List<String> names = new ArrayList<>();
 
+    /** A location such as {@code shop.yaml} named a prefix in earlier releases, so the keys below it still count. */
+    private final Optional<String> folder;
+
+    private final KeyLayout belowFolder = new KeyPerProperty();
     private final Map<String, Parsed> files = new HashMap<>();
     private boolean isStarting = true;
 
     /** @param revision the last one that was read, even if it was malformed */
     private record Parsed(long revision, Map<String, Object> properties) {}
 
-    FilePerKey(ConfigImport.File file, Environment environment) {
+    /** @param isOfProfiles whether to read the files of the active profiles, instead of the common one */
+    FilePerKey(ConfigImport.File file, boolean isOfProfiles, Environment environment) {
         this.environment = environment;
         this.isYaml = file.isYaml();
-        names.add(file.suffix());
+        this.folder = isOfProfiles || file.suffix().isEmpty() ? Optional.empty() : Optional.of(file.suffix() + "/");
+        if (!isOfProfiles) {
+            names.add(file.suffix());
+            return;
+        }
         String[] active = environment.getActiveProfiles();
         for (String profile : active.length > 0 ? active : environment.getDefaultProfiles()) {
             names.add("-" + profile + file.suffix());
@@ -59,7 +69,13 @@ final class FilePerKey implements KeyLayout {
     /** @throws StartFailure if a file is malformed at the first call, when there is no earlier version to keep */
     @Override
     public Map<String, Object> propertiesOf(Map<String, KeyValue> values) {
-        Map<String, Object> properties = new LinkedHashMap<>();
+        Map<String, KeyValue> below = new LinkedHashMap<>();
+        folder.ifPresent(prefix -> values.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                below.put(key.substring(prefix.length()), value);
+            }
+        }));
+        Map<String, Object> properties = new LinkedHashMap<>(belowFolder.propertiesOf(below));
         for (String name : names) {
             Parsed file =
                     files.compute(name, (same, last) -> values.containsKey(name) ? read(values.get(name), last) : null);
@@ -141,7 +157,7 @@ final class FilePerKey implements KeyLayout {
         properties.putAll(later);
     }
 
-    private static String withoutIndex(String name) {
-        return FROM_INDEX.matcher(name).replaceFirst("");
+    static String withoutIndex(String name) {
+        return name.contains("[") ? FROM_INDEX.matcher(name).replaceFirst("") : name;
     }
 }

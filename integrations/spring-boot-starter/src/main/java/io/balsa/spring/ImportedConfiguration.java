@@ -7,7 +7,9 @@ import io.balsa.statemachine.tracing.NodeTracing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,7 +40,8 @@ final class ImportedConfiguration implements AutoCloseable {
     private final Optional<EmbeddedNode> embedded;
     private final Optional<CoordinationNode> node;
     private final StateClient client;
-    private final List<KeyValueCache> caches = new ArrayList<>();
+    private final Map<String, KeyValueCache> caches = new HashMap<>();
+    private final Ciphers ciphers;
     private final List<String> late = new ArrayList<>();
     private final List<ImportedProperties> sources = new CopyOnWriteArrayList<>();
     // Both guarded by this.
@@ -47,6 +50,7 @@ final class ImportedConfiguration implements AutoCloseable {
 
     private ImportedConfiguration(ConfigurableEnvironment environment) {
         this.environment = environment;
+        this.ciphers = new Ciphers(environment);
         this.properties = Binder.get(environment)
                 .bindOrCreate("balsa", Bindable.of(BalsaProperties.class), new ClusterNodesText(BindHandler.DEFAULT));
         boolean isNode = properties.mode() == BalsaProperties.Mode.EMBEDDED;
@@ -71,6 +75,10 @@ final class ImportedConfiguration implements AutoCloseable {
         if (places.isEmpty() || !environment.getProperty("balsa.enabled", Boolean.class, true)) {
             return Optional.empty();
         }
+        if (Launch.isAotProcessing() && !"client".equalsIgnoreCase(environment.getProperty("balsa.mode"))) {
+            // A build must not start the node.
+            return Optional.empty();
+        }
         EarlyLogging logging = new EarlyLogging(event);
         try (logging) {
             return Optional.of(read(environment, places));
@@ -81,7 +89,8 @@ final class ImportedConfiguration implements AutoCloseable {
         ImportedConfiguration imported = new ImportedConfiguration(environment);
         boolean isRead = false;
         try {
-            places.forEach(imported::read);
+            places.forEach(place -> imported.read(place, places));
+            imported.ciphers.completeStart();
             isRead = true;
             return imported;
         } finally {
@@ -92,16 +101,36 @@ final class ImportedConfiguration implements AutoCloseable {
         }
     }
 
-    private void read(ConfigImport.Place place) {
+    /** @param places all of them, in descending precedence */
+    private void read(ConfigImport.Place place, List<ConfigImport.Place> places) {
         ConfigImport.Keys keys = place.keys();
-        KeyValueCache cache = keys.mayBeMissing() ? opened(keys) : loaded(keys);
-        caches.add(cache);
-        ImportedProperties source = new ImportedProperties(keys, cache, environment);
+        if (environment.getPropertySources().contains(keys.sourceName())) {
+            return;
+        }
+        KeyValueCache cache = caches.get(keys.toString());
+        if (cache == null) {
+            cache = isRequired(keys, places) ? loaded(keys) : opened(keys);
+            caches.put(keys.toString(), cache);
+            cache.onChange(names -> update());
+        }
+        KeyLayout layout = keys.file()
+                .<KeyLayout>map(file -> new FilePerKey(file, keys.isOfProfiles(), environment))
+                .orElseGet(KeyPerProperty::new);
+        ImportedProperties source =
+                new ImportedProperties(keys.sourceName(), cache, ciphers.decrypting(keys.sourceName(), layout));
         environment.getPropertySources().addAfter(place.getName(), source);
         sources.add(source);
-        cache.onChange(names -> update());
-        // What has changed before the listener was there.
+        // What has changed before the source was there.
         update();
+    }
+
+    /** A location is required if any of its imports is. A build does not need the cluster. */
+    private static boolean isRequired(ConfigImport.Keys keys, List<ConfigImport.Place> places) {
+        return !Launch.isAotProcessing()
+                && places.stream()
+                        .map(ConfigImport.Place::keys)
+                        .anyMatch(other ->
+                                !other.mayBeMissing() && other.toString().equals(keys.toString()));
     }
 
     private KeyValueCache opened(ConfigImport.Keys keys) {
@@ -154,8 +183,8 @@ final class ImportedConfiguration implements AutoCloseable {
     }
 
     /** The application's own node, which was started to read the properties. */
-    Optional<CoordinationNode> node() {
-        return node;
+    Optional<EmbeddedNode> node() {
+        return embedded;
     }
 
     boolean isOf(Environment other) {
@@ -165,7 +194,7 @@ final class ImportedConfiguration implements AutoCloseable {
     /** Ends the connection. The properties stay as they are, and the node goes on. */
     @Override
     public void close() {
-        caches.forEach(KeyValueCache::close);
+        caches.values().forEach(KeyValueCache::close);
         client.close();
     }
 

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.Environment;
 
 /** The values of a cache as properties. They follow the cache, except that a change which does not bind keeps the last good value. */
 final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
@@ -28,11 +27,9 @@ final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
     /** The changes that were reported, by name; null for a deletion. */
     private Map<String, Object> reported = Map.of();
 
-    ImportedProperties(ConfigImport.Keys keys, KeyValueCache cache, Environment environment) {
-        super(keys.toString(), cache);
-        this.layout = keys.file()
-                .<KeyLayout>map(file -> new FilePerKey(file, environment))
-                .orElseGet(KeyPerProperty::new);
+    ImportedProperties(String name, KeyValueCache cache, KeyLayout layout) {
+        super(name, cache);
+        this.layout = layout;
         this.properties = layout.propertiesOf(cache.all());
     }
 

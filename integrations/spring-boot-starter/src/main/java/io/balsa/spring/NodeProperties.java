@@ -4,6 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -37,8 +40,12 @@ record NodeProperties(
         @DefaultValue Transactions transactions,
         @DefaultValue Map<String, String> cap) {
 
-    /** A misspelled key in one of these would silently leave data unencrypted, or changes unrecorded. */
-    private static final Map<String, Class<?>> STRICT_SECTIONS = Map.of(
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProperties.class);
+
+    /** A misspelled key in one of these would leave data unencrypted, or changes unrecorded. Elsewhere it is a warning. */
+    private static final Set<String> STRICT_SECTIONS = Set.of("balsa.encryption", "balsa.audit");
+
+    private static final Map<String, Class<?>> SECTIONS = Map.of(
             "balsa.encryption", Encryption.class,
             "balsa.audit", Audit.class,
             "balsa.health-check", HealthCheck.class,
@@ -52,7 +59,7 @@ record NodeProperties(
             "An embedded node reports through the application: use management.* for metrics, probes and traces, and logging.* for"
                     + " the log.");
 
-    /** @throws StartFailure if a property is misspelled, or only for servers */
+    /** @throws StartFailure if a property of encryption or of the audit log is misspelled */
     static NodeProperties of(Environment environment) {
         // Environment variables are exempt: those of the command line begin with BALSA_ too.
         UnboundElementsSourceFilter isChecked = new UnboundElementsSourceFilter();
@@ -61,28 +68,27 @@ record NodeProperties(
                 if (isChecked.apply(source)
                         && source.containsDescendantOf(ConfigurationPropertyName.of(section))
                                 == ConfigurationPropertyState.PRESENT) {
-                    throw new StartFailure(
-                            section + " has no effect on an embedded node.", "Remove these properties. " + instead);
+                    LOG.warn("{} has no effect on an embedded node. Remove these properties. {}", section, instead);
                 }
             });
         }
         Binder binder = Binder.get(environment);
-        STRICT_SECTIONS.forEach((section, type) -> {
+        SECTIONS.forEach((section, type) -> {
             try {
                 binder.bind(
                         section, Bindable.of(type), new NoUnboundElementsBindHandler(BindHandler.DEFAULT, isChecked));
             } catch (BindException e) {
                 // Boot's own report would print the values, which may be keys.
                 if (e.getCause() instanceof UnboundConfigurationPropertiesException unbound) {
-                    throw new StartFailure(
-                            "Balsa has no property "
-                                    + unbound.getUnboundProperties()
-                                            .iterator()
-                                            .next()
-                                            .getName() + ".",
-                            "Correct its name, or remove it.");
+                    String problem = "Balsa has no property "
+                            + unbound.getUnboundProperties().iterator().next().getName() + ".";
+                    if (STRICT_SECTIONS.contains(section)) {
+                        throw new StartFailure(problem, "Correct its name, or remove it.");
+                    }
+                    LOG.warn("{} Correct its name, or remove it.", problem);
+                } else {
+                    throw e;
                 }
-                throw e;
             }
         });
         return binder.bindOrCreate("balsa", NodeProperties.class);

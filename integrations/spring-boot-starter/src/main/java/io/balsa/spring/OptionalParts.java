@@ -17,10 +17,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /** The parts of an embedded node that are in optional artifacts. Each has a class of its own, which is loaded only if it is used. */
 final class OptionalParts {
+    private static final Logger LOG = LoggerFactory.getLogger(OptionalParts.class);
+
     /** A part that is configured, and starts after its node. */
     @FunctionalInterface
     interface Part {
@@ -33,7 +38,7 @@ final class OptionalParts {
     static Optional<Part> healthChecks(NodeProperties.HealthCheck check, String listenHost) {
         String type = "io.balsa.discovery.health.HealthChecker";
         if (Boolean.TRUE.equals(check.enabled())) {
-            require(type, "balsa.health-check", "balsa-discovery");
+            return ifPresent(type, "balsa.health-check", "balsa-discovery", () -> Checks.part(check, listenHost));
         }
         return isPresent(type) ? Optional.of(Checks.part(check, listenHost)) : Optional.empty();
     }
@@ -42,8 +47,11 @@ final class OptionalParts {
         if (clusters.isEmpty()) {
             return Optional.empty();
         }
-        require("io.balsa.transaction.groups.Finisher", "balsa.transactions", "balsa-transaction");
-        return Optional.of(Transactions.part(clusters, tls));
+        return ifPresent(
+                "io.balsa.transaction.groups.Finisher",
+                "balsa.transactions",
+                "balsa-transaction",
+                () -> Transactions.part(clusters, tls));
     }
 
     /** Also puts the checks of {@code cap} before the node's service. */
@@ -51,20 +59,19 @@ final class OptionalParts {
         if (properties.isEmpty()) {
             return Optional.empty();
         }
-        require("io.balsa.cap.CapOptions", "balsa.cap", "balsa-cap");
-        return Optional.of(Cap.part(properties, node));
+        return ifPresent("io.balsa.cap.CapOptions", "balsa.cap", "balsa-cap", () -> Cap.part(properties, node));
     }
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, OptionalParts.class.getClassLoader());
     }
 
-    private static void require(String type, String section, String artifact) {
-        if (!isPresent(type)) {
-            throw new StartFailure(
-                    section + " is set, but " + artifact + " is not on the class path.",
-                    "Add the dependency io.balsa:" + artifact + ", or remove these properties.");
+    private static Optional<Part> ifPresent(String type, String section, String artifact, Supplier<Part> part) {
+        if (isPresent(type)) {
+            return Optional.of(part.get());
         }
+        LOG.warn("{} has no effect. Add the dependency io.balsa:{}, or remove these properties.", section, artifact);
+        return Optional.empty();
     }
 
     private static final class Checks {

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 
@@ -110,8 +111,12 @@ final class Sessions {
                 .requestTimeout(session.requestTimeout())
                 .clientName(clientName(session, environment))
                 .tracing(tracing)
-                .clusterId(properties.clusterId())
                 .openInBackground(properties.waitForCluster().isZero());
+        // The cluster of balsa serve --dev is called dev, and listens only on the loopback address.
+        if (Binder.get(environment).bind("balsa.cluster-id", String.class).isBound()
+                || !ClientAddresses.areLoopback(properties)) {
+            options.clusterId(properties.clusterId());
+        }
         TlsProperties.of(properties).ifPresent(options::tls);
         UserProperties.of(properties).ifPresent(options::credentials);
         return options.build();

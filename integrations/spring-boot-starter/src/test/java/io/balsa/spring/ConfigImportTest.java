@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,8 +36,10 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 
 /** Applications that import properties from their cluster. */
 @Timeout(120)
@@ -110,6 +113,134 @@ class ConfigImportTest {
         List<String> all = new ArrayList<>(List.of("balsa.mode=client", "balsa.nodes=" + server.clientAddress()));
         all.addAll(List.of(properties));
         return run(all.toArray(String[]::new));
+    }
+
+    private void file(String name, String... lines) throws IOException {
+        Files.write(files.resolve(name), List.of(lines));
+    }
+
+    /** The order of Config Server and Consul. */
+    @Test
+    void centralFilesOverrideLocalOnesOfTheirKindAndProfilesOverrideBoth() throws IOException {
+        file(
+                "application.properties",
+                "spring.config.import=balsa:config/all.properties,balsa:config/shop.properties",
+                "a=local",
+                "b=local",
+                "c=local",
+                "d=local",
+                "e=local",
+                "f=local");
+        values.put("config/all.properties", "b=all\nc=all\nd=all\ne=all\nf=all");
+        values.put("config/shop.properties", "c=shop\nd=shop\ne=shop\nf=shop\ng=shop");
+        file("application-prod.properties", "d=local-prod", "e=local-prod", "f=local-prod");
+        values.put("config/all-prod.properties", "e=all-prod\nf=all-prod\ng=all-prod");
+        values.put("config/shop-prod.properties", "f=shop-prod");
+        try (ConfigurableApplicationContext context = runClient("spring.profiles.active=prod")) {
+            assertThat(context.getEnvironment().resolvePlaceholders("${a} ${b} ${c} ${d} ${e} ${f} ${g}"))
+                    .isEqualTo("local all shop local-prod all-prod shop-prod all-prod");
+        }
+    }
+
+    @Test
+    void aLocationIsRequiredIfAnyOfItsImportsIs() throws IOException {
+        file(
+                "application.properties",
+                "spring.config.import=optional:balsa:config/shop.yaml",
+                "#---",
+                "spring.config.activate.on-profile=prod",
+                "spring.config.import=balsa:config/shop.yaml");
+        List<String> unreachable = List.of(
+                "balsa.mode=client",
+                "balsa.nodes=" + TestPorts.address(),
+                "balsa.wait-for-cluster=100ms",
+                "balsa.session.request-timeout=100ms",
+                "spring.profiles.active=prod");
+        assertThatThrownBy(() -> run(unreachable.toArray(String[]::new)))
+                .isInstanceOfSatisfying(StartFailure.class, failure -> assertThat(failure.action())
+                        .contains("import optional:"));
+    }
+
+    @Test
+    void theExampleLoadsItsRepository() throws IOException {
+        Path example = Path.of(System.getProperty("basedir", ""), "../../examples/spring-config");
+        try (Stream<Path> repository = Files.list(example.resolve("repository"))) {
+            for (Path file : repository.toList()) {
+                values.put("config/" + file.getFileName(), Files.readString(file));
+            }
+        }
+        Files.copy(example.resolve("src/main/resources/application.yaml"), files.resolve("application.yaml"));
+        try (ConfigurableApplicationContext context = runClient("spring.profiles.active=prod")) {
+            assertThat(context.getEnvironment().resolvePlaceholders("${shop.greeting} ${shop.currency}"))
+                    .isEqualTo("Welcome EUR");
+        }
+    }
+
+    @Test
+    void aPrefixThatIsNamedLikeAFileStillWorks() {
+        values.put("config/shop.yaml/db/pool-size", "10");
+        try (ConfigurableApplicationContext context = runClient("spring.config.import=balsa:config/shop.yaml")) {
+            assertThat(context.getBean(Database.class).getPoolSize()).isEqualTo(10);
+        }
+    }
+
+    private static String cipher(String key, String text) {
+        return "{cipher}" + new EncryptorFactory().create(key).encrypt(text);
+    }
+
+    @Test
+    @Tag("slow")
+    void encryptedValuesAreDecryptedAndKeepTheirPrecedence() throws IOException {
+        file(
+                "application.properties",
+                "spring.config.import=balsa:config/shop.properties",
+                "encrypt.key=k",
+                "password=" + cipher("k", "local"),
+                "kept=" + cipher("k", "local"),
+                "forced=local");
+        values.put("config/shop.properties", "password=" + cipher("of another stage", "dev") + "\nforced=central");
+        values.put("config/shop-prod.properties", "password=" + cipher("k", "first"));
+        try (ConfigurableApplicationContext context =
+                runClient("spring.profiles.active=prod", "forced=" + cipher("k", "argument"))) {
+            Environment environment = context.getEnvironment();
+            assertThat(environment.resolvePlaceholders("${password} ${kept} ${forced}"))
+                    .isEqualTo("first local argument");
+
+            values.put("config/shop-prod.properties", "password={cipher}malformed\nstep=1");
+            Awaitility.await().atMost(LONG).until(() -> environment.containsProperty("step"));
+            assertThat(environment.getProperty("password")).isEqualTo("first");
+
+            values.put("config/shop-prod.properties", "password=" + cipher("k", "second"));
+            Awaitility.await().atMost(LONG).until(() -> "second".equals(environment.getProperty("password")));
+        }
+    }
+
+    @Test
+    void aValueThatCanNotBeDecryptedFailsTheStart() {
+        values.put("config/shop/password", "{cipher}malformed");
+        assertThatThrownBy(() -> runClient("spring.config.import=balsa:config/shop/", "encrypt.key=k"))
+                .hasMessage("The property 'password' in balsa:config/shop/ can't be decrypted.");
+        try (ConfigurableApplicationContext context =
+                runClient("spring.config.import=balsa:config/shop/", "encrypt.key=k", "encrypt.fail-on-error=false")) {
+            assertThat(context.getEnvironment().getProperty("password")).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aClientWithoutAClusterIdAcceptsTheDevelopmentNode() {
+        try (CoordinationNode dev = CoordinationNode.builder("n1")
+                .clusterId("dev")
+                .member("n1", TestPorts.address())
+                .inMemory()
+                .start()) {
+            String nodes = "balsa.nodes=" + dev.clientAddress();
+            run("balsa.mode=client", nodes, "spring.config.import=balsa:config/", "balsa.wait-for-cluster=1m")
+                    .close();
+            assertThatThrownBy(() ->
+                            run("balsa.mode=client", nodes, "balsa.cluster-id=balsa", "balsa.wait-for-cluster=100ms"))
+                    .hasStackTraceContaining("The cluster did not answer");
+        }
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.cap.CapClient;
 import io.balsa.discovery.NativeDiscovery;
@@ -25,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The sections of a server's configuration take effect in an embedded node. */
@@ -101,13 +105,31 @@ class NodePropertiesTest {
                 List.of("balsa.health-check.timeout=1h", "balsa.health-check.timeout"),
                 List.of("balsa.transactions.clusters.us=nowhere", "balsa.transactions.clusters.us"),
                 List.of("balsa.cap.consistency.replication-factor=0", "balsa.cap.consistency.replication_factor"),
-                List.of("balsa.cap.stratgy=ap", "unknown key"),
-                List.of("balsa.monitoring.logging.level=debug", "logging.*"),
-                List.of("balsa.http.endpoints=127.0.0.1:0", "/actuator/balsa"))) {
+                List.of("balsa.cap.stratgy=ap", "unknown key"))) {
             assertThat(failureOf(application, mistake.get(0)))
                     .contains(mistake.get(1))
                     .doesNotContain(KEY);
         }
+    }
+
+    /** Earlier releases ignored them. */
+    @Test
+    void propertiesWithoutEffectAreWarnings() {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeProperties.class);
+        log.start();
+        logger.addAppender(log);
+        try {
+            TestApplications.single()
+                    .withPropertyValues(
+                            "balsa.monitoring.logging.level=debug",
+                            "balsa.http.endpoints=127.0.0.1:0",
+                            "balsa.health-check.pth=/")
+                    .run(context -> assertThat(context).hasSingleBean(CoordinationNode.class));
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list.toString()).contains("logging.*", "/actuator/balsa", "no property balsa.health-check.pth");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.balsa.spring.discovery;
 import io.balsa.discovery.ServiceDiscovery;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
@@ -48,13 +47,10 @@ public class BalsaSpringCloudAutoConfiguration {
         return new BalsaServiceRegistry(discovery);
     }
 
-    /** Only for a gateway that has a route for each service, since it watches all services. */
     @Bean
     @Lazy(false)
-    @ConditionalOnExpression("'${spring.cloud.gateway.server.webflux.discovery.locator.enabled:"
-            + "${spring.cloud.gateway.discovery.locator.enabled:false}}'.equalsIgnoreCase('true')")
-    ServiceNameEvents balsaServiceNameEvents(ServiceDiscovery discovery, ApplicationContext context) {
-        return new ServiceNameEvents(discovery, context);
+    HeartbeatEvents balsaHeartbeatEvents(ServiceDiscovery discovery, ApplicationContext context) {
+        return new HeartbeatEvents(discovery, context);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -21,9 +21,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /**
  * Part of the child context that Spring Cloud LoadBalancer creates for each service. It builds the supplier that {@code
  * spring.cloud.loadbalancer.configurations} selects, without Spring's cache. It has no {@code @Configuration}, so that no component scan
- * finds it.
+ * finds it. Public only because the code that Spring's AOT processing generates refers to it.
  */
-class LoadBalancerSuppliers {
+public class LoadBalancerSuppliers {
     private static final String PROPERTY = "configurations";
 
     private static final Map<String, UnaryOperator<ServiceInstanceListSupplierBuilder>> FILTERS = Map.of(

@@ -7,6 +7,7 @@ import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -22,8 +23,9 @@ public class BalsaMetricsAutoConfiguration {
     /** The meters of the application's own node. */
     @Bean
     @ConditionalOnSingleCandidate(CoordinationNode.class)
-    NodeMeters balsaNodeMeters(CoordinationNode node) {
-        return new NodeMeters(node);
+    NodeMeters balsaNodeMeters(Optional<CoordinationNode> node) {
+        // After AOT processing, a client has this definition too.
+        return node.map(NodeMeters::new).orElse(null);
     }
 
     /** The meters of the application's session. */

@@ -46,6 +46,7 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.event.HeartbeatMonitor;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -53,6 +54,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 import reactor.core.publisher.Mono;
 
 /** Which instances Spring Cloud's clients and its load balancer find. */
@@ -315,6 +317,34 @@ class LoadBalancingTest {
                 .run(context -> assertThat(
                                 context.getBean(DiscoveryClient.class).getInstances(service))
                         .hasSize(1));
+    }
+
+    /** Listens as Spring Boot Admin does. */
+    static class Admin {
+        private final HeartbeatMonitor monitor = new HeartbeatMonitor();
+        private volatile Runnable discover = () -> {};
+
+        @EventListener
+        void onHeartbeat(HeartbeatEvent event) {
+            if (monitor.update(event.getValue())) {
+                discover.run();
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aListenerHearsOfEachInstanceThatStartsLater() {
+        application.withBean(Admin.class).run(context -> {
+            DiscoveryClient client = context.getBean(DiscoveryClient.class);
+            AtomicInteger seen = new AtomicInteger();
+            context.getBean(Admin.class).discover =
+                    () -> seen.set(client.getInstances(service).size());
+            register(instance("a"));
+            soon().until(() -> seen.get() == 1);
+            register(instance("b"));
+            soon().until(() -> seen.get() == 2);
+        });
     }
 
     @Test

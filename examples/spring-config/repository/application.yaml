@@ -1,0 +1,3 @@
+shop:
+  currency: EUR
+  greeting: Hello

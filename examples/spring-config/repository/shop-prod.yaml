@@ -1,0 +1,2 @@
+shop:
+  greeting: Welcome

@@ -95,12 +95,17 @@ final class Application {
                 }
             }
         }
-        String pom = Files.readString(directory.resolve("pom.xml"));
-        for (Map.Entry<String, String> change : pomChanges.entrySet()) {
-            assertThat(pom).contains(change.getKey());
-            pom = pom.replace(change.getKey(), change.getValue());
+        return replace("pom.xml", pomChanges);
+    }
+
+    /** Replaces texts in a file of the project. */
+    Application replace(String file, Map<String, String> changes) throws IOException {
+        String text = Files.readString(directory.resolve(file));
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            assertThat(text).contains(change.getKey());
+            text = text.replace(change.getKey(), change.getValue());
         }
-        Files.writeString(directory.resolve("pom.xml"), pom);
+        Files.writeString(directory.resolve(file), text);
         return this;
     }
 
@@ -125,8 +130,14 @@ final class Application {
                   </properties>
                 """
                         + String.join("\n", parts) + "</project>");
+        buildWithLibraries(phase, true);
+    }
+
+    /** Builds the project, and collects its {@link #libraries}. */
+    void buildWithLibraries(String phase, boolean skipsTests) throws Exception {
         runMaven(
                 phase,
+                "-Dmaven.test.skip=" + skipsTests,
                 "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
                 "-DincludeScope=runtime",
                 "-DoutputDirectory=" + directory.resolve("libraries"));
@@ -138,12 +149,8 @@ final class Application {
         Files.writeString(
                 Files.createDirectories(directory.resolve(".mvn")).resolve("jvm.config"),
                 "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        List<String> command = new ArrayList<>(List.of(
-                "mvn",
-                "--batch-mode",
-                "--no-transfer-progress",
-                "-Dmaven.repo.local=" + repository,
-                "-Dmaven.test.skip=true"));
+        List<String> command = new ArrayList<>(
+                List.of("mvn", "--batch-mode", "--no-transfer-progress", "-Dmaven.repo.local=" + repository));
         command.addAll(List.of(arguments));
         Path log = directory.resolve("maven.log");
         int exitCode = new ProcessBuilder(command)

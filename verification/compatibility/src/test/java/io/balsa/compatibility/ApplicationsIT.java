@@ -138,12 +138,72 @@ class ApplicationsIT {
         assertThat(ended.output()).contains(LOCKED).anyMatch(line -> line.contains(" INFO ") && line.contains("balsa"));
     }
 
+    /** Security, JPA, Retry, Cache, Validation, Actuator and Spring Cloud together. One build serves the runs with and without AOT. */
+    @ParameterizedTest
+    @CsvSource({"3.5.16, 2025.0.0", "4.2.0, 2026.0.0"})
+    void springWithEverything(String boot, String cloud) throws Exception {
+        Application application = plain().copyOf(
+                        "verification/compatibility/src/test/applications/everything",
+                        Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"));
+        if (boot.startsWith("4.")) {
+            application
+                    .replace(
+                            "pom.xml",
+                            Map.of("starter-web<", "starter-webmvc<", "starter-test<", "starter-webmvc-test<"))
+                    .replace(
+                            "src/test/java/shop/SliceTest.java",
+                            Map.of("test.autoconfigure.web.servlet", "webmvc.test.autoconfigure"));
+        }
+        application.buildWithLibraries("prepare-package", false);
+        assertThat(directory.resolve("target/surefire-reports/shop.SliceTest.txt"))
+                .content()
+                .contains("Tests run: 1");
+        assertThat(directory.resolve("data"))
+                .as("neither the test nor AOT processing starts the node")
+                .doesNotExist();
+
+        List<Path> path = new ArrayList<>(application.libraries());
+        path.add(application.classes());
+        for (boolean isAot : List.of(false, true)) {
+            List<String> command = List.of(
+                    "-Dspring.aot.enabled=" + isAot,
+                    "-Dspring.cloud.refresh.enabled=" + !isAot,
+                    "-cp",
+                    Program.joined(path),
+                    "shop.Scenario");
+            Ended ended =
+                    Program.run(Jdk.ofThisTest(), command, Files.createDirectory(directory.resolve("aot-" + isAot)));
+            assertThat(ended.output().stream().filter(line -> line.startsWith("> ")))
+                    .as("%s%n%s", ended.output(), ended.errors())
+                    .containsExactly(
+                            "> aot: " + isAot,
+                            "> nodes: [true, false]",
+                            "> settings: from Balsa, secret",
+                            "> settings: from Balsa, secret",
+                            "> supplier: BalsaServiceInstanceListSupplier",
+                            "> readiness: 200",
+                            "> cached: true",
+                            "> invalid: ConstraintViolationException",
+                            "> guest while held: AuthorizationDeniedException",
+                            "> cached while held: LockNotAcquiredException",
+                            "> guest on a follower: AuthorizationDeniedException",
+                            "> context: alice 17 acme",
+                            "> async: report",
+                            "> retry: 2 attempts, 1 lock",
+                            "> write: LockLostException 110",
+                            "> write: LockLostException 110",
+                            "> write: LockLostException 110",
+                            "> write: returned 101",
+                            "> write: StaleTokenException 100");
+        }
+    }
+
     /** {@code ./balsa example spring-cloud}, which fails if a call fails before its kill. */
     @ParameterizedTest
     @CsvSource({"3.5.16, 2025.0.0", "4.2.0, 2026.0.0"})
     void springCloud(String boot, String cloud, @TempDir Path temporary) throws Exception {
         plain().copyOf("examples/spring-cloud", Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"))
-                .runMaven("package");
+                .runMaven("package", "-Dmaven.test.skip=true");
         Path output = directory.resolve("output");
         ProcessBuilder command = new ProcessBuilder(
                         Jdk.ofThisTest().java(),

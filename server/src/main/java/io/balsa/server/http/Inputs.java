@@ -75,6 +75,10 @@ public record Inputs(List<Parameter> parameters, List<String> fields) {
         Map<String, String> values = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : given) {
             String name = each.getKey();
+            // Libraries such as jQuery add it to get past caches, and it can't be a misspelt parameter.
+            if (name.equals("_")) {
+                continue;
+            }
             Parameter parameter = find(name).orElseThrow(() -> unknown(name));
             if (values.putIfAbsent(name, each.getValue()) != null) {
                 throw ApiException.invalid("the parameter '" + name + "' comes twice in the address");

@@ -172,6 +172,6 @@ class HttpApiDocumentTest {
 
     /** Numbers differ from one cluster to the next. */
     private static String shape(String line) {
-        return line.replaceAll("\\d+-0-\\d+@", "LEASE@").replaceAll("\\d+", "N");
+        return line.replaceAll("\\d+-\\d+-\\d+@", "LEASE@").replaceAll("\\d+", "N");
     }
 }

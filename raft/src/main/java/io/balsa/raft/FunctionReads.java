@@ -37,6 +37,9 @@ final class FunctionReads<M> implements StateMachine {
 
     private final Map<Query, FunctionRead<M, ?>> reads = new ConcurrentHashMap<>();
 
+    /** Null unless the state allows concurrent reads. */
+    private volatile ConcurrentReads<M> concurrent;
+
     /** A key for a query. Two keys are equal if they hold the same array. */
     private static final class Query {
         private final byte[] bytes;
@@ -66,6 +69,11 @@ final class FunctionReads<M> implements StateMachine {
         new SecureRandom().nextBytes(mark);
     }
 
+    /** Runs functions there from now on, once the node has answered their queries. */
+    void runOn(ConcurrentReads<M> threads) {
+        concurrent = threads;
+    }
+
     /**
      * Runs a function on the state.
      *
@@ -76,10 +84,17 @@ final class FunctionReads<M> implements StateMachine {
             Function<? super M, ? extends R> function, Function<byte[], CompletableFuture<?>> ask) {
         Query query = new Query(mark.clone());
         FunctionRead<M, R> read = new FunctionRead<>(function);
-        reads.put(query, read);
+        ConcurrentReads<M> beside = concurrent;
+        if (beside == null) {
+            reads.put(query, read);
+        }
         CompletableFuture<?> unused = ask.apply(query.bytes).whenComplete((answer, failure) -> {
             reads.remove(query);
-            read.complete(failure);
+            if (beside == null || failure != null) {
+                read.complete(failure);
+            } else {
+                beside.run(read);
+            }
         });
         return read.result();
     }

@@ -14,6 +14,7 @@ final class GroupAssembly<M> {
     private final LeaderListeners leaders;
     private final GroupMachine machine;
     private final OpenParts parts;
+    private final Replica<M> replica;
     private final String name;
 
     /**
@@ -29,8 +30,9 @@ final class GroupAssembly<M> {
         this.reads = new FunctionReads<>(replica.state(), replica.machine());
         this.leaders = new LeaderListeners(description.id, port.executor());
         this.name = description.nameOf(group);
-        this.machine = new GroupMachine(name, description, reads, port.states(), leaders);
+        this.machine = new GroupMachine(name, description, reads, replica.disk(), port.states(), leaders);
         this.parts = parts;
+        this.replica = replica;
     }
 
     RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {
@@ -48,7 +50,13 @@ final class GroupAssembly<M> {
      * @param node a node that is already started
      * @param close closes everything
      */
-    RaftGroup<M> begin(RaftNode node, LeaderPriorities priorities, Runnable close) {
+    RaftGroup<M> begin(RaftNode node, RaftOptions options, LeaderPriorities priorities, Runnable close) {
+        if (machine.allowsConcurrentReads()) {
+            reads.runOn(parts.keep(
+                    "reads",
+                    new ConcurrentReads<>(
+                            description.id, replica.store().orElseThrow(), port.answers(), options.maxPendingReads())));
+        }
         LeaderPriorities.Member member = parts.keep("handover", priorities.add(group, node));
         parts.keep("checks", port.states().eachSecond(() -> {
             machine.warnIfSlow();

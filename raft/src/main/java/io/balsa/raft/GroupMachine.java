@@ -2,7 +2,10 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.TaskKind;
@@ -10,6 +13,8 @@ import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -25,6 +30,10 @@ final class GroupMachine implements HostedMachine {
     private final String name;
     private final GroupDescription<?> description;
     private final StateMachine machine;
+
+    /** Empty for a state in memory. */
+    private final Optional<HostedMachine> disk;
+
     private final StateThreads threads;
     private final StateSlot applier;
     private final LeaderListeners listeners;
@@ -35,11 +44,13 @@ final class GroupMachine implements HostedMachine {
             String name,
             GroupDescription<?> description,
             StateMachine machine,
+            Optional<HostedMachine> disk,
             StateThreads threads,
             LeaderListeners listeners) {
         this.name = name;
         this.description = description;
         this.machine = machine;
+        this.disk = disk;
         this.threads = threads;
         this.applier = threads.newSlot();
         this.listeners = listeners;
@@ -86,6 +97,31 @@ final class GroupMachine implements HostedMachine {
     @Override
     public String wayOut() {
         return description.wayOut();
+    }
+
+    @Override
+    public boolean isOnDisk() {
+        return disk.isPresent();
+    }
+
+    @Override
+    public SnapshotStorage open(LogStorage log, SnapshotStorage snapshots) {
+        return disk.map(store -> store.open(log, snapshots)).orElse(snapshots);
+    }
+
+    @Override
+    public List<byte[]> applyAll(List<LogEntry> entries) {
+        return disk.orElseThrow().applyAll(entries);
+    }
+
+    @Override
+    public void restored(SnapshotMetadata snapshot) {
+        disk.ifPresent(store -> store.restored(snapshot));
+    }
+
+    @Override
+    public boolean allowsConcurrentReads() {
+        return disk.filter(HostedMachine::allowsConcurrentReads).isPresent();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.balsa.raft.node.RaftHost;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
@@ -138,6 +139,10 @@ final class GroupsHost implements AutoCloseable {
         }
     }
 
+    <M extends DiskState> RaftGroup<M> startOnDisk(String group, DiskState.Opener<M> opener) {
+        return start(group, () -> Replica.onDisk(opener, description, group, directoryOf(group)));
+    }
+
     /** The name becomes the name of a directory. */
     private static void checkName(String group) {
         try {
@@ -164,7 +169,7 @@ final class GroupsHost implements AutoCloseable {
         own.release(storage::owns);
         own.keep("node", () -> host.stop(group));
         own.keep("clients", () -> port.clients().end(group));
-        return assembly.begin(node, priorities, () -> end(group, own));
+        return assembly.begin(node, options, priorities, () -> end(group, own));
     }
 
     private Optional<Path> directoryOf(String group) {

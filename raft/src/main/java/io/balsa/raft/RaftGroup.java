@@ -14,6 +14,7 @@ import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
@@ -36,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of a group that replicates the state of an application. Each member has a copy of the state in memory and
- * a log on disk. While a majority of the members runs, the group applies commands. A command that was answered is never
+ * One member of a group that replicates the state of an application. Each member has a log on disk, and a copy of
+ * the state in memory or on disk. While a majority of the members runs, the group applies commands. A command that was answered is never
  * lost. Thread-safe.
  *
  * <p>An application may use any member: each one passes commands on to the leader. {@link RaftGroups} runs several
@@ -132,8 +133,8 @@ public final class RaftGroup<M> implements AutoCloseable {
     }
 
     /**
-     * Runs a function on this member's copy of the state. No command is applied while it runs, so it never sees a
-     * command that is applied in part.
+     * Runs a function on this member's copy of the state. No command is applied while it runs, so it never sees a command that is applied in part. Only a
+     * store that {@linkplain DiskState#isConcurrent is concurrent} is read beside its commands.
      *
      * <p>The commands and reads of this member wait for the function, so it should be quick. It must not change the
      * state, because the other members would not make the same change. It must return values or copies, not parts of
@@ -217,6 +218,16 @@ public final class RaftGroup<M> implements AutoCloseable {
      */
     public void awaitReady(Duration timeout) {
         node.awaitReady(timeout);
+    }
+
+    /**
+     * Takes a snapshot of this member's state now, which lets it compact its log. For a state on disk, that is a sync of the store.
+     *
+     * @return the index of a durable snapshot that has every command which this member had applied before the call. It fails with the cause if
+     *     the snapshot can't be written, or the member stops. There is no timeout, since a large state may take minutes
+     */
+    public CompletableFuture<Long> snapshotNow() {
+        return node.takeSnapshot();
     }
 
     /** The status of this member and of the group, as this member knows it. */
@@ -323,6 +334,17 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
+         * Replicates a store on disk instead of a {@link #state}. The member opens it in {@code state/store} below its {@link #dataDirectory}, and
+         * closes it. {@link #encryption} does not cover the store's files.
+         *
+         * @param opener such as {@code Accounts::new}, for a constructor that takes the directory
+         */
+        public <N extends DiskState> Builder<N> diskState(DiskState.Opener<N> opener) {
+            Objects.requireNonNull(opener, "opener");
+            return with(() -> Replica.onDisk(opener, this, ONLY_GROUP, settings.dataDirectory()));
+        }
+
+        /**
          * Replicates a {@link StateMachine} instead of a {@link #state}. It can write a snapshot while it changes. Each
          * start needs a new object.
          */
@@ -374,7 +396,7 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
-         * Starts the member. It first restores the state from this member's latest snapshot, on the calling thread, however long that takes. It
+         * Starts the member. It first opens the store, or restores the state from this member's latest snapshot, on the calling thread, however long that takes. It
          * does not wait for the other members; see {@link RaftGroup#awaitReady}.
          *
          * @throws IllegalArgumentException if a setting is wrong; the message names it
@@ -408,7 +430,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             connections.setMemberCommands(new GroupMemberCommands());
             RaftNode node =
                     parts.start(builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
-            return assembly.begin(node, priorities, parts::close);
+            return assembly.begin(node, options, priorities, parts::close);
         }
     }
 }

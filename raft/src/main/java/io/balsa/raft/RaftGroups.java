@@ -2,8 +2,10 @@ package io.balsa.raft;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +59,11 @@ public final class RaftGroups implements AutoCloseable {
      */
     public <M extends StateMachine> RaftGroup<M> startMachine(String group, M machine) {
         return host.start(group, () -> Replica.of(machine));
+    }
+
+    /** Like {@link #start}, for a state on disk; see {@link RaftGroup.Builder#diskState}. */
+    public <M extends DiskState> RaftGroup<M> startOnDisk(String group, DiskState.Opener<M> opener) {
+        return host.startOnDisk(group, Objects.requireNonNull(opener, "opener"));
     }
 
     /**

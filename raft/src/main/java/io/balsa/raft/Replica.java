@@ -1,6 +1,15 @@
 package io.balsa.raft;
 
+import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.storage.DiskMachine;
+import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.Syncer;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -8,15 +17,39 @@ import java.util.function.Supplier;
  *
  * @param state returns the object that functions read; another object after a snapshot was restored
  * @param machine the state machine for the node
+ * @param store runs an action on a state on disk, from any thread, unless it is closed; empty for a state in memory
  */
-record Replica<M>(Supplier<M> state, StateMachine machine) {
+record Replica<M>(Supplier<M> state, StateMachine machine, Optional<Predicate<Consumer<M>>> store) {
     /** @param newState returns a new, empty state at each call */
     static <M extends ReplicatedState> Replica<M> of(Supplier<? extends M> newState) {
         ReplicatedStateMachine<M> machine = new ReplicatedStateMachine<>(newState);
-        return new Replica<>(machine::state, machine);
+        return new Replica<>(machine::state, machine, Optional.empty());
     }
 
     static <M extends StateMachine> Replica<M> of(M machine) {
-        return new Replica<>(() -> machine, machine);
+        return new Replica<>(() -> machine, machine, Optional.empty());
+    }
+
+    /**
+     * A state on disk, which the node opens.
+     *
+     * @param directory the data directory of the group
+     */
+    static <M extends DiskState> Replica<M> onDisk(
+            DiskState.Opener<M> opener, GroupDescription<?> description, String group, Optional<Path> directory) {
+        Path state = directory
+                .orElseThrow(() ->
+                        new IllegalArgumentException("a state on disk needs dataDirectory(…) instead of inMemory()"))
+                .resolve("state");
+        DiskMachine<M> machine = new DiskMachine<>(
+                opener,
+                new StoreDirectory(state, Syncer.DISK),
+                description.settings.clusterId + "/" + group,
+                description.wayOut());
+        return new Replica<>(machine::store, machine, Optional.of(machine::readConcurrently));
+    }
+
+    Optional<HostedMachine> disk() {
+        return store.map(any -> (HostedMachine) machine);
     }
 }

@@ -42,8 +42,8 @@ public interface ReplicatedState {
      * 64 KiB. For a library that needs a stream, create a {@link java.io.ByteArrayOutputStream}, close the library's
      * stream, then write the length and the bytes.
      *
-     * <p>The output is kept in memory until it is on disk, and no command is applied while this method runs. A state of
-     * gigabytes should be a {@link StateMachine}, which can write a snapshot while it changes.
+     * <p>The output is kept in memory until it is on disk, and no command is applied while this method runs. A large state should be a
+     * {@link CopyOnWriteState}, or a {@link io.balsa.raft.port.DiskState}.
      *
      * <p>If this method throws, the node logs the exception and continues. It keeps the whole log, and tries again
      * later.

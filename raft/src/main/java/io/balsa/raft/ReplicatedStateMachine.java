@@ -78,13 +78,12 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
     @Override
     public Snapshot cutSnapshot() {
         HeldBytes bytes = new HeldBytes();
+        HeldSnapshot.Check check = isChecked ? written -> {} : this::check;
         try {
-            DataOutputStream output = new DataOutputStream(bytes);
-            output.writeInt(FORMAT);
-            output.writeLong(index);
-            output.writeLong(timeMillis);
-            state.writeState(output);
-            output.flush();
+            if (state instanceof CopyOnWriteState changing) {
+                return new StreamedSnapshot(index, withHeader(changing.freeze()), check, MAX_CHECKED_BYTES);
+            }
+            withHeader(state::writeState).writeState(new DataOutputStream(bytes));
         } catch (OutOfMemoryError failure) {
             throw failure;
         } catch (IOException | RuntimeException | Error failure) {
@@ -92,7 +91,18 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             // every restart, and so would every other member.
             return new HeldSnapshot(index, new IOException("the state could not be written: " + failure, failure));
         }
-        return new HeldSnapshot(index, bytes, isChecked ? written -> {} : this::check);
+        return new HeldSnapshot(index, bytes, check);
+    }
+
+    private CopyOnWriteState.View withHeader(CopyOnWriteState.View view) {
+        long cutIndex = index;
+        long cutMillis = timeMillis;
+        return output -> {
+            output.writeInt(FORMAT);
+            output.writeLong(cutIndex);
+            output.writeLong(cutMillis);
+            view.writeState(output);
+        };
     }
 
     /** Restores a snapshot as a test, before the commands that it covers are deleted from the log. */

@@ -21,6 +21,10 @@ final class UsedStates {
      * @throws IllegalArgumentException if the object was used before
      */
     static <M, T> T start(Replica<M> replica, Function<Replica<M>, T> start) {
+        if (replica.store().isPresent()) {
+            // A store says itself which commands it has.
+            return start.apply(replica);
+        }
         M state = replica.state().get();
         use(state);
         boolean isStarted = false;

@@ -118,7 +118,7 @@ class ArchitectureTest {
             noClasses().that(not(resideInAPackage(ADAPTER))).should().dependOnClassesThat(OPENS_FOR_APPLICATIONS);
 
     @ArchTest
-    static final ArchRule STORAGE_KNOWS_NO_NETWORK = ours(STORAGE, CORE, PORT, ADAPTER, STORAGE);
+    static final ArchRule STORAGE_KNOWS_NO_NETWORK = ours(STORAGE, CORE, PORT, HOSTED, ADAPTER, STORAGE);
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE = ours(NETWORK, CORE, PORT, ADAPTER, STORAGE, PROTO, TLS, NETWORK);

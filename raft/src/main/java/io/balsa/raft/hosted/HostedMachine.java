@@ -1,8 +1,13 @@
 package io.balsa.raft.hosted;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.threads.TaskRunner;
+import java.util.List;
 
 /** A state machine that runs an application's code, which may be slow, block or throw. */
 public interface HostedMachine extends StateMachine {
@@ -19,6 +24,32 @@ public interface HostedMachine extends StateMachine {
     /** What the application's operator can do if this member's data is corrupt. */
     default String wayOut() {
         return "replace this member";
+    }
+
+    /**
+     * Whether the state stores itself. It then gets its entries by {@link #applyAll}, and only once they are durable in this node's log. Its
+     * snapshot storage is {@link Checkpoints}.
+     */
+    default boolean isOnDisk() {
+        return false;
+    }
+
+    /** Called once, before everything but {@link #threads}. Returns the snapshot storage that the node uses and closes. */
+    default SnapshotStorage open(LogStorage log, SnapshotStorage snapshots) {
+        return snapshots;
+    }
+
+    /** Applies consecutive entries, and returns the result of each. */
+    default List<byte[]> applyAll(List<LogEntry> entries) {
+        return entries.stream().map(this::apply).toList();
+    }
+
+    /** Called after {@link #restore}, with the snapshot that it has read. */
+    default void restored(SnapshotMetadata snapshot) {}
+
+    /** Whether reads run elsewhere. The node then only confirms that their index is applied, without waiting for the current entries. */
+    default boolean allowsConcurrentReads() {
+        return false;
     }
 
     /** Called when a leader's first entry is applied, and with it all entries of earlier terms. Must not block. */

@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
@@ -74,6 +75,8 @@ final class Applier implements Task {
     /** The same object if it runs an application's code; otherwise null. */
     private final HostedMachine hosted;
 
+    private final boolean isOnDisk;
+    private final boolean allowsConcurrentReads;
     private final SnapshotTaker snapshots;
     private final AppendedProposals proposals;
     private final Clock clock;
@@ -102,8 +105,14 @@ final class Applier implements Task {
 
     private volatile boolean stopping;
 
+    /** The end of the durable log; only kept for a state on disk. */
+    private volatile long persistedIndex;
+
     /** The rest of a batch. */
     private List<LogEntry> unapplied = List.of();
+
+    /** The last committed entry that was submitted. Used by the driver only. */
+    private long handedIndex;
 
     private volatile long lastApplied;
     /** When this server last applied an entry. */
@@ -126,6 +135,8 @@ final class Applier implements Task {
             Signal driver) {
         this.stateMachine = stateMachine;
         this.hosted = stateMachine instanceof HostedMachine ofApplication ? ofApplication : null;
+        this.isOnDisk = hosted != null && hosted.isOnDisk();
+        this.allowsConcurrentReads = hosted != null && hosted.allowsConcurrentReads();
         this.lastApplied = appliedIndex;
         this.snapshots = snapshots;
         this.proposals = proposals;
@@ -144,7 +155,18 @@ final class Applier implements Task {
 
     /** Adds committed entries. By the driver only, in order. */
     void committed(List<LogEntry> entries) {
+        handedIndex = entries.get(entries.size() - 1).index();
         submit(new Committed(entries));
+    }
+
+    /** Notes up to which index the log is durable. By the driver only. */
+    void persisted(long index) {
+        if (isOnDisk && index != persistedIndex) {
+            persistedIndex = index;
+            if (handedIndex > lastApplied) {
+                wakeup.signal();
+            }
+        }
     }
 
     /** Replaces the state by a snapshot. The next committed entries follow it. By the driver only. */
@@ -174,6 +196,10 @@ final class Applier implements Task {
      * @param reads must not change any more
      */
     void serve(long atIndex, List<ReadRequest> reads) {
+        if (allowsConcurrentReads && atIndex <= lastApplied) {
+            Request.answerAll(reads, Collections.nCopies(reads.size(), new ClientResponse.Answer(lastApplied, EMPTY)));
+            return;
+        }
         for (int from = 0; from < reads.size(); from += MAX_READS_AT_ONCE) {
             serving.incrementAndGet();
             queue.offer(new Serve(atIndex, reads.subList(from, Math.min(reads.size(), from + MAX_READS_AT_ONCE))));
@@ -267,11 +293,12 @@ final class Applier implements Task {
             snapshots.cut(stateMachine, clock);
             work++;
         }
-        if (!unapplied.isEmpty() && !snapshots.holdsEntries()) {
+        boolean hasEntries = !unapplied.isEmpty() && !waitsForLog();
+        if (hasEntries && !snapshots.holdsEntries()) {
             applySome();
             applied = true;
             work++;
-        } else if (!unapplied.isEmpty() && snapshots.cancelIfHeldTooLong(clock.nanoTime(), !proposals.isEmpty())) {
+        } else if (hasEntries && snapshots.cancelIfHeldTooLong(clock.nanoTime(), !proposals.isEmpty())) {
             takeSnapshot();
         }
         Work next;
@@ -322,7 +349,8 @@ final class Applier implements Task {
             return Long.MAX_VALUE;
         }
         try {
-            long idle = unapplied.isEmpty() && restoring.get() == 0 ? Long.MAX_VALUE : WRITER_POLL_NANOS;
+            long idle =
+                    (unapplied.isEmpty() || waitsForLog()) && restoring.get() == 0 ? Long.MAX_VALUE : WRITER_POLL_NANOS;
             return byDeadline.isEmpty()
                     ? idle
                     : Math.max(1, Math.min(idle, byDeadline.first().remainingNanos(clock.nanoTime())));
@@ -373,10 +401,61 @@ final class Applier implements Task {
         wakeup.signal();
     }
 
+    /** A store that got ahead of the log could not be told from a foreign one after a crash. */
+    private boolean waitsForLog() {
+        return isOnDisk && unapplied.get(0).index() > persistedIndex;
+    }
+
+    /** Joins the committed entries that are next in the queue to the unapplied ones, so that a store which is behind gets larger batches. */
+    private void gather() {
+        List<LogEntry> gathered = null;
+        while (unapplied.size() < MAX_ENTRIES_PER_TURN && queue.peek() instanceof Committed next) {
+            queue.remove();
+            if (gathered == null) {
+                gathered = new ArrayList<>(unapplied);
+                unapplied = gathered;
+            }
+            gathered.addAll(next.entries());
+        }
+    }
+
+    /**
+     * Applies those entries that are durable, in one call.
+     *
+     * @return how many
+     */
+    private int applyBatch(List<LogEntry> entries) {
+        int count = (int) Math.min(entries.size(), persistedIndex - lastApplied);
+        if (count <= 0 || stopping) {
+            return 0;
+        }
+        List<LogEntry> batch = entries.subList(0, count);
+        Invariant.check(
+                batch.get(0).index() == lastApplied + 1,
+                "entry %d follows %d",
+                batch.get(0).index(),
+                lastApplied);
+        proposals.committed(lastApplied + count);
+        List<byte[]> results = hosted.applyAll(batch);
+        publish(lastApplied + count);
+        for (int i = 0; i < count; i++) {
+            LogEntry entry = batch.get(i);
+            proposals.applied(entry.term(), entry.index(), results.get(i) == null ? EMPTY : results.get(i));
+            snapshots.applied(entry);
+            tellProgress(entry);
+        }
+        proposals.tell();
+        serveReached();
+        return count;
+    }
+
     private void applySome() {
+        if (isOnDisk) {
+            gather();
+        }
         appliedNanos = clock.nanoTime();
         List<LogEntry> some = unapplied.subList(0, Math.min(unapplied.size(), MAX_ENTRIES_PER_TURN));
-        int count = applyUntilSnapshot(some);
+        int count = isOnDisk ? applyBatch(some) : applyUntilSnapshot(some);
         unapplied = count == unapplied.size() ? List.of() : unapplied.subList(count, unapplied.size());
     }
 

@@ -51,10 +51,19 @@ final class NodeMachinery {
     /** @param onExcluded called when the node takes no part in its group any more; must not block */
     NodeMachinery(NodeDescription node, NodeLife life, Consumer<Exclusion> onExcluded) {
         this.node = node;
-        runner = node.stateMachine instanceof HostedMachine hosted ? hosted.threads(node.taskRunner) : node.taskRunner;
+
         RaftOptions options = node.options;
         limits = node.memory.map(budget -> MemoryLimits.of(options, budget)).orElseGet(() -> MemoryLimits.of(options));
+        HostedMachine hosted = node.stateMachine instanceof HostedMachine ofApplication ? ofApplication : null;
+        if (hosted != null) {
+            node.snapshots = node.snapshots.map(storage -> hosted.open(node.log, storage));
+        }
+        boolean isOnDisk = hosted != null && hosted.isOnDisk();
+        runner = hosted == null ? node.taskRunner : hosted.threads(node.taskRunner);
         restored = Recovery.recover(node.snapshots, node.log, node.stateMachine);
+        if (hosted != null) {
+            restored.ifPresent(hosted::restored);
+        }
         initialMembers = initialMembers();
         TaskSlot driverSlot = slot("raft", TaskKind.DRIVER);
         Reports reports = new Reports(driverSlot);
@@ -83,11 +92,14 @@ final class NodeMachinery {
                         node.clock,
                         options,
                         limits.backupBytes(),
-                        snapshotWriter.orElseThrow().retention()::isObsolete,
+                        // The log is far smaller than a store, so keeping it is cheaper than sending a newer
+                        // checkpoint.
+                        isOnDisk ? index -> false : snapshotWriter.orElseThrow().retention()::isObsolete,
                         slot,
                         reports,
                         freshSnapshots())));
         applier = tasks.add(slot("apply", TaskKind.APPLY), slot -> newApplier(proposals, slot, driverSlot));
+        snapshotWriter.ifPresent(writer -> writer.requests().takeBy(applier::takeSnapshot));
         announcer = new RoleAnnouncer(node.id, node.roleListener, node.executor);
         leaders = new LeaderHistory(node.clock);
         membership = new MembershipWatch(node.id, node.clusterId, founding(), onExcluded, node.memberCommands);
@@ -119,7 +131,8 @@ final class NodeMachinery {
                         slot,
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
-        admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
+        admission =
+                new Admission(options, node.clock, driver::request, lease, applier, transfer.filter(any -> !isOnDisk));
         MissingMembers missing =
                 new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
         readiness = new Readiness(node.id, node.clock, life, membership, missing::describe, admission::confirm);

@@ -254,6 +254,8 @@ final class RaftDriver implements Task {
         }
         proposeClockEntryWhenDue();
         correctAddressesWhenDue();
+        // Before the applier gets committed entries, since they may have replaced durable ones.
+        applier.persisted(core.persistedIndex());
         if (core.hasReady()) {
             Ready ready = core.ready();
             observeChanges();

@@ -227,6 +227,28 @@ public final class RaftNode implements RaftService, AutoCloseable {
     }
 
     /**
+     * Takes a snapshot now, unless the latest one has all applied entries.
+     *
+     * @return completed on the executor with the index of the durable snapshot, or with the reason why none could be written
+     * @throws IllegalStateException if the node has no snapshot storage
+     */
+    public CompletableFuture<Long> takeSnapshot() {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = machinery
+                .snapshotWriter
+                .orElseThrow(() -> new IllegalStateException("node " + id + " has no snapshot storage"))
+                .request(machinery.applier.lastApplied())
+                .whenComplete((index, failure) -> life.tell(() -> {
+                    if (failure == null) {
+                        result.complete(index);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                }));
+        return result;
+    }
+
+    /**
      * Waits until this node can serve a strong read, which needs a leader that this node can reach. Nodes of a group may start in any order,
      * minutes apart.
      *
@@ -601,10 +623,11 @@ public final class RaftNode implements RaftService, AutoCloseable {
          * @throws IllegalArgumentException if an option is wrong; the message names it
          */
         public RaftNode build() {
+            NodeDescription copy = description.copy();
             try {
-                return new RaftNode(description.copy());
+                return new RaftNode(copy);
             } catch (RuntimeException | Error failure) {
-                description.closeParts(failure);
+                copy.closeParts(failure);
                 throw failure;
             }
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
@@ -28,6 +29,9 @@ final class ReceivedSnapshot {
     void restore(StateMachine stateMachine) {
         try (InputStream input = storage.read(description)) {
             stateMachine.restore(input);
+            if (stateMachine instanceof HostedMachine hosted) {
+                hosted.restored(metadata());
+            }
         } catch (IOException | RuntimeException failure) {
             throw new IllegalStateException(
                     "the state machine could not be restored from the snapshot at index "

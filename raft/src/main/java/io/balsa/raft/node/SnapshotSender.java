@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
- * Sends one snapshot to one follower, in parts. It first asks how much the follower has, and then has up to four parts under way. After a
+ * Sends one snapshot to one follower, in parts. It first asks how much the follower has, and then has a window of parts in flight. After a
  * lost part it continues where the follower is. It asks again if no answer comes for a second. Used by {@link SnapshotTransfer} only.
  */
 final class SnapshotSender implements AutoCloseable {
@@ -24,6 +24,7 @@ final class SnapshotSender implements AutoCloseable {
     private final SnapshotStorage.Source source;
     private final SnapshotDescription description;
     private final int partBytes;
+    private final int windowParts;
 
     /** The follower has all bytes below this offset. */
     private long acknowledged;
@@ -37,7 +38,14 @@ final class SnapshotSender implements AutoCloseable {
     private long heardNanos;
     private long progressNanos;
 
-    private SnapshotSender(NodeId self, Ready.Send send, SnapshotStorage.Source source, int partBytes, long nowNanos) {
+    SnapshotSender(
+            NodeId self,
+            Ready.Send send,
+            SnapshotStorage.Source source,
+            int partBytes,
+            int windowParts,
+            long nowNanos) {
+        this.windowParts = windowParts;
         this.self = self;
         this.send = send;
         this.source = source;
@@ -53,7 +61,7 @@ final class SnapshotSender implements AutoCloseable {
         return storage.latest()
                 .filter(latest -> latest.metadata().index() >= send.minIndex())
                 .flatMap(storage::open)
-                .map(source -> new SnapshotSender(self, send, source, partBytes, nowNanos));
+                .map(source -> new SnapshotSender(self, send, source, partBytes, WINDOW_PARTS, nowNanos));
     }
 
     Ready.Send send() {
@@ -118,7 +126,7 @@ final class SnapshotSender implements AutoCloseable {
     }
 
     private long windowBytes() {
-        return (long) WINDOW_PARTS * partBytes;
+        return (long) windowParts * partBytes;
     }
 
     /** The next message, when it is ready. */

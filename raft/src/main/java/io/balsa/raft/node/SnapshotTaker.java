@@ -89,7 +89,8 @@ final class SnapshotTaker {
         if (writer.isPresent()
                 && (isOwed
                         || isNeeded(writer.get().retention(), entry.index())
-                        || writer.get().hasFailed())) {
+                        || writer.get().hasFailed()
+                        || !writer.get().requests().isEmpty())) {
             becomeDue();
         }
     }

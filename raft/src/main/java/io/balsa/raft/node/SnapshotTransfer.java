@@ -5,6 +5,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.SnapshotStorage;
@@ -54,8 +55,8 @@ final class SnapshotTransfer implements Task {
     private static final int MAX_WAITING = 64;
 
     private static final int MAX_PART_BYTES = 256 << 10;
-    /** The same for the bytes of received chunks: twice the window of a sender. */
-    private static final long MAX_WAITING_BYTES = 2L * SnapshotSender.WINDOW_PARTS * MAX_PART_BYTES;
+    /** 3.5 MiB in flight sustain the default rate limit at a round trip of 50 ms. */
+    private static final int CHECKPOINT_WINDOW_PARTS = 14;
 
     private static final long MIN_PARTS_PER_SECOND = 4;
     private static final long FAILURE_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -73,6 +74,13 @@ final class SnapshotTransfer implements Task {
     private final int partBytes;
     private final RateLimit rateLimit;
     private final SnapshotReceiver receiver;
+
+    /** Present for a state on disk. */
+    private final Optional<CheckpointRequests> checkpoints;
+
+    /** The limit for the bytes of received chunks that wait: twice the window of a sender. */
+    private final long maxWaitingBytes;
+
     private final Queue<Work> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -126,6 +134,11 @@ final class SnapshotTransfer implements Task {
                 (int) Math.max(1, Math.min(MAX_PART_BYTES, options.maxSnapshotBytesPerSecond() / MIN_PARTS_PER_SECOND));
         this.rateLimit = new RateLimit(options.maxSnapshotBytesPerSecond(), clock.nanoTime());
         this.receiver = new SnapshotReceiver(storage);
+        this.checkpoints = storage instanceof Checkpoints onDemand
+                ? Optional.of(new CheckpointRequests(onDemand, fresh, wakeup))
+                : Optional.empty();
+        this.maxWaitingBytes =
+                2L * MAX_PART_BYTES * (checkpoints.isPresent() ? CHECKPOINT_WINDOW_PARTS : SnapshotSender.WINDOW_PARTS);
         this.backups = new SnapshotParts(storage, clock, partBytes, backupBytes, rateLimit, fresh);
     }
 
@@ -180,7 +193,7 @@ final class SnapshotTransfer implements Task {
     }
 
     private void offerUnlessFull(Message.InstallSnapshot part) {
-        if (waitingBytes.get() < MAX_WAITING_BYTES && offerUnlessFull(new Part(part))) {
+        if (waitingBytes.get() < maxWaitingBytes && offerUnlessFull(new Part(part))) {
             waitingBytes.addAndGet(part.data().length);
         }
     }
@@ -201,6 +214,7 @@ final class SnapshotTransfer implements Task {
             work++;
             take(next);
         }
+        checkpoints.ifPresent(requests -> requests.poll(clock.nanoTime(), this::sendCheckpoint));
         work += sendParts() + (paused ? 0 : backups.doWork()) + tellFailures();
         outgoingBytes = backups.inFlightBytes()
                 + senders.values().stream()
@@ -215,6 +229,7 @@ final class SnapshotTransfer implements Task {
         } else if (work instanceof End end) {
             end(end.peer());
         } else if (work instanceof EndAll all) {
+            checkpoints.ifPresent(requests -> requests.cancel(send -> send.term() < all.belowTerm()));
             senders.values().stream()
                     .filter(sender -> sender.send().term() < all.belowTerm())
                     .map(sender -> sender.send().peer())
@@ -242,8 +257,23 @@ final class SnapshotTransfer implements Task {
         reports.add(report);
     }
 
+    private void sendCheckpoint(Ready.Send send, SnapshotStorage.Source source) {
+        SnapshotSender sender =
+                new SnapshotSender(self, send, source, partBytes, CHECKPOINT_WINDOW_PARTS, clock.nanoTime());
+        senders.put(send.peer(), sender);
+        LOG.info(
+                "sending {} the checkpoint at index {}, {} bytes",
+                send.peer(),
+                sender.index(),
+                source.description().sizeBytes());
+    }
+
     private void begin(Ready.Send send) {
         drop(send.peer());
+        if (checkpoints.isPresent()) {
+            checkpoints.get().add(send, clock.nanoTime());
+            return;
+        }
         Optional<SnapshotSender> sender = Optional.empty();
         try {
             sender = SnapshotSender.begin(self, send, storage, partBytes, clock.nanoTime());
@@ -271,6 +301,7 @@ final class SnapshotTransfer implements Task {
     }
 
     private void drop(NodeId peer) {
+        checkpoints.ifPresent(requests -> requests.cancel(send -> send.peer().equals(peer)));
         failures.remove(peer);
         SnapshotSender sender = senders.remove(peer);
         if (sender != null) {
@@ -380,6 +411,9 @@ final class SnapshotTransfer implements Task {
             }
             idle = Math.min(idle, Math.max(rateLimit.nanosUntilFree(now), sender.nanosUntilReady(now)));
         }
+        if (checkpoints.isPresent()) {
+            idle = Math.min(idle, checkpoints.get().idleNanos(now));
+        }
         for (long due : failures.values()) {
             idle = Math.min(idle, due - now);
         }
@@ -388,6 +422,7 @@ final class SnapshotTransfer implements Task {
 
     @Override
     public void onClose() {
+        checkpoints.ifPresent(requests -> requests.cancel(send -> true));
         senders.values().forEach(SnapshotSender::close);
         senders.clear();
         backups.close();

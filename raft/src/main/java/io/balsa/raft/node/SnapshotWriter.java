@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -41,7 +42,9 @@ final class SnapshotWriter implements Task {
     private final Signal wakeup;
     private final Reports reports;
     private final AtomicReference<Cut> waiting = new AtomicReference<>();
+    private final SnapshotRequests requests = new SnapshotRequests();
     private volatile boolean failed;
+    private volatile Exception lastFailure;
     private volatile long failedNanos;
     private volatile boolean stopping;
 
@@ -71,6 +74,27 @@ final class SnapshotWriter implements Task {
 
     LogRetention retention() {
         return retention;
+    }
+
+    SnapshotRequests requests() {
+        return requests;
+    }
+
+    /** Asks for a snapshot with the entries up to an index. From any thread. */
+    CompletableFuture<Long> request(long minIndex) {
+        CompletableFuture<Long> done = requests.add(minIndex);
+        settleRequests();
+        return done;
+    }
+
+    private void settleRequests() {
+        if (stopping) {
+            requests.fail(new IllegalStateException("no snapshot was taken: the node has stopped"));
+        } else if (failed && !isBusy() && !isReady()) {
+            requests.fail(lastFailure);
+        } else {
+            requests.settle(retention.snapshotIndex());
+        }
     }
 
     /** Whether a snapshot is being written. */
@@ -122,6 +146,7 @@ final class SnapshotWriter implements Task {
     /** Ends the writing of a snapshot, since the node stops. */
     void stop() {
         stopping = true;
+        settleRequests();
     }
 
     @Override
@@ -134,6 +159,7 @@ final class SnapshotWriter implements Task {
             write(state, cut.metadata(), cut.isEarly());
         }
         waiting.set(null);
+        settleRequests();
         return 1;
     }
 
@@ -185,6 +211,7 @@ final class SnapshotWriter implements Task {
                     metadata.index(),
                     failure);
         }
+        lastFailure = failure;
         failedNanos = clock.nanoTime();
         failed = true;
     }

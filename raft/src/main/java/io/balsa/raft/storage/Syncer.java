@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * cut.
  */
 @FunctionalInterface
-interface Syncer {
+public interface Syncer {
     /** Syncs to the real disk. */
     Syncer DISK = (channel, file) -> channel.force(false);
 

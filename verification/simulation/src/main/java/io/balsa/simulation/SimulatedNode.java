@@ -440,7 +440,10 @@ final class SimulatedNode {
                     .hardState(hardState)
                     .snapshots(new SimulatedSnapshotStorage(disk.snapshots(), this, this::discarded))
                     .transport(transport)
-                    .stateMachine(machine)
+                    .stateMachine(
+                            machine.machine() instanceof StoredMachine stored
+                                    ? stored.onDisk(SimulatedNode.this, disk, this)
+                                    : machine)
                     .clock(clock)
                     .clientAddress(clientAddress())
                     .peerDirectory(new Announced())

@@ -275,8 +275,10 @@ public final class Simulator {
             world.runUntil(world.nowNanos() + LOOK_EVERY_NANOS);
         }
         for (SimulatedNode node : cluster.nodes()) {
-            node.machine().ifPresent(machine -> cluster.ledger()
-                    .compareState(node, node.status().orElseThrow().lastApplied(), machine));
+            node.machine()
+                    .filter(machine -> !(machine instanceof StoredMachine))
+                    .ifPresent(machine -> cluster.ledger()
+                            .compareState(node, node.status().orElseThrow().lastApplied(), machine));
         }
     }
 

@@ -1,7 +1,9 @@
 package io.balsa.simulation.planted;
 
 import io.balsa.simulation.Fault;
+import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
+import io.balsa.simulation.SimulationResult;
 import io.balsa.simulation.Simulator;
 import io.balsa.simulation.Violation;
 import java.util.Map;
@@ -9,24 +11,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** Runs seeds, several at a time, until one of them breaks an invariant. */
 final class BugSearch {
     /** A seed that breaks an invariant. */
     record Finding(long seed, Violation violation) {}
 
-    private final SimulationOptions options;
+    private final LongFunction<SimulationResult> simulation;
 
     /** @param faults the kinds of faults from which each seed draws its own mix; all if empty */
-    BugSearch(Set<Fault> faults) {
-        options = faults.isEmpty()
+    BugSearch(Set<Fault> faults, boolean withStores) {
+        SimulationOptions options = faults.isEmpty()
                 ? SimulationOptions.defaults()
                 : SimulationOptions.builder().faults(faults).build();
+        simulation = seed -> withStores ? SimulatedStores.run(seed, faults) : Simulator.run(seed, options);
     }
 
     /** The invariant that a seed breaks, if any. */
     Optional<Finding> run(long seed) {
-        return Simulator.run(seed, options).violation().map(violation -> new Finding(seed, violation));
+        return simulation.apply(seed).violation().map(violation -> new Finding(seed, violation));
     }
 
     /** The first seed, from 1 on, that breaks an invariant. */

@@ -32,6 +32,11 @@ record PlantedBug(String name, List<Integer> cases, String rule, List<Edit> edit
         faults = Set.copyOf(faults);
     }
 
+    /** Whether it takes a state on disk to find the bug. */
+    boolean needsStores() {
+        return name.startsWith("store ");
+    }
+
     /** The source files that the bug changes. */
     List<String> sources() {
         return edits.stream().map(Edit::source).distinct().toList();

@@ -37,6 +37,7 @@ final class PlantedBugs {
             "directories",
             "generations",
             "snapshots",
+            "stores",
             "state-machine",
             "locks",
             "transactions",

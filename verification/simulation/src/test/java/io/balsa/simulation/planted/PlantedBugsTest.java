@@ -64,7 +64,7 @@ class PlantedBugsTest {
     @Order(1)
     void theSimulatorFindsTheBug(PlantedBug bug) throws Exception {
         Map<String, byte[]> classes = COMPILED.get(bug.name()).get();
-        BugSearch search = new BugSearch(bug.faults());
+        BugSearch search = new BugSearch(bug.faults(), bug.needsStores());
         Optional<BugSearch.Finding> finding;
         Planted planted = new Planted(classes);
         try {
@@ -104,12 +104,14 @@ class PlantedBugsTest {
         Map<String, PlantedBugsTable.Row> written = PlantedBugsTable.read();
         assertThat(PlantedBugs.all().stream()
                         .filter(bug -> written.containsKey(bug.name()))
-                        .map(bug ->
-                                new Run(bug.faults(), written.get(bug.name()).seed()))
+                        .map(bug -> new Run(
+                                bug.faults(),
+                                bug.needsStores(),
+                                written.get(bug.name()).seed()))
                         .distinct())
-                .allSatisfy(run ->
-                        assertThat(new BugSearch(run.faults()).run(run.seed())).isEmpty());
+                .allSatisfy(run -> assertThat(new BugSearch(run.faults(), run.withStores()).run(run.seed()))
+                        .isEmpty());
     }
 
-    private record Run(Set<Fault> faults, long seed) {}
+    private record Run(Set<Fault> faults, boolean withStores, long seed) {}
 }

@@ -1,0 +1,79 @@
+package io.balsa.raft;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.DaemonThreads;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Runs the functions that read a concurrent store on a few threads of their group, beside the one that applies commands. Thread-safe. */
+final class ConcurrentReads<M> implements AutoCloseable {
+    /** Reads wait for the disk, so a few threads help even on one CPU. */
+    private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+
+    private static final long IDLE_SECONDS = 10;
+
+    private final Predicate<Consumer<M>> store;
+    private final Executor answers;
+    private final int maxWaiting;
+    private final ThreadPoolExecutor threads;
+
+    /**
+     * @param store runs an action on the store, unless it is closed
+     * @param answers completes the futures
+     */
+    ConcurrentReads(NodeId id, Predicate<Consumer<M>> store, Executor answers, int maxWaiting) {
+        this.store = store;
+        this.answers = answers;
+        this.maxWaiting = maxWaiting;
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        threads = new ThreadPoolExecutor(
+                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxWaiting), work -> {
+                    Thread thread = DaemonThreads.create("balsa-reads-" + id, work);
+                    thread.setContextClassLoader(classes);
+                    return thread;
+                });
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Runs a function whose consistency the node has confirmed. A later state is as good, since the store holds only committed commands. */
+    void run(FunctionRead<M, ?> read) {
+        try {
+            threads.execute(() -> {
+                try {
+                    complete(read, store.test(read::run) ? null : closed());
+                } catch (OutOfMemoryError failure) {
+                    complete(read, failure);
+                }
+            });
+        } catch (RejectedExecutionException rejected) {
+            read.complete(
+                    threads.isShutdown()
+                            ? closed()
+                            : new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"));
+        }
+    }
+
+    private static NotAppliedException closed() {
+        return new NotAppliedException("the read was not served: the node was closed");
+    }
+
+    private void complete(FunctionRead<M, ?> read, Throwable failure) {
+        try {
+            answers.execute(() -> read.complete(failure));
+        } catch (RejectedExecutionException hasEnded) {
+            read.complete(failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

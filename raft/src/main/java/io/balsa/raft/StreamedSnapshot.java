@@ -1,0 +1,62 @@
+package io.balsa.raft;
+
+import io.balsa.raft.port.StateMachine;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The view of a {@link CopyOnWriteState} as a snapshot. */
+final class StreamedSnapshot implements StateMachine.Snapshot {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final long index;
+    private final CopyOnWriteState.View view;
+    private final HeldSnapshot.Check check;
+    private final long maxCheckedBytes;
+
+    /** @param check gets the written bytes, or more than {@code maxCheckedBytes} of them */
+    StreamedSnapshot(long index, CopyOnWriteState.View view, HeldSnapshot.Check check, long maxCheckedBytes) {
+        this.index = index;
+        this.view = view;
+        this.check = check;
+        this.maxCheckedBytes = maxCheckedBytes;
+    }
+
+    @Override
+    public long index() {
+        return index;
+    }
+
+    @Override
+    public void writeTo(OutputStream output) throws IOException {
+        HeldBytes start = new HeldBytes();
+        OutputStream both = new OutputStream() {
+            @Override
+            public void write(int each) throws IOException {
+                write(new byte[] {(byte) each}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                start.write(bytes, offset, (int) Math.min(length, maxCheckedBytes + 1 - start.size()));
+                output.write(bytes, offset, length);
+            }
+        };
+        try {
+            DataOutputStream data = new DataOutputStream(new BufferedOutputStream(both, BUFFER_BYTES));
+            view.writeState(data);
+            data.flush();
+        } catch (OutOfMemoryError failure) {
+            throw failure;
+        } catch (RuntimeException | Error failure) {
+            throw new IOException("the state could not be written: " + failure, failure);
+        }
+        check.accept(start);
+    }
+
+    @Override
+    public void close() {
+        // The view needs no closing.
+    }
+}

@@ -1,0 +1,130 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.port.SnapshotDamagedException;
+import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * Reads a checkpoint from its files, to send it. The last bytes of a file are returned only if the whole file matches the manifest. Otherwise the
+ * receiver would ask for a changed file again and again.
+ */
+final class CheckpointSource implements SnapshotStorage.Source {
+    private final Path directory;
+    private final CheckpointManifest manifest;
+    private final SnapshotDescription description;
+    private final Consumer<Boolean> onClose;
+
+    /** The files with content, by their offsets. */
+    private final NavigableMap<Long, CheckpointManifest.Item> files = new TreeMap<>();
+
+    private final CRC32C checksum = new CRC32C();
+    private long openOffset = -1;
+    private FileChannel open;
+    private long checkedBytes;
+    private boolean hasReachedEnd;
+    private boolean isClosed;
+
+    /** @param onClose is told whether the last byte was read */
+    CheckpointSource(
+            Path directory, CheckpointManifest manifest, SnapshotDescription description, Consumer<Boolean> onClose) {
+        this.directory = directory;
+        this.manifest = manifest;
+        this.description = description;
+        this.onClose = onClose;
+        long offset = manifest.bytes().length;
+        for (CheckpointManifest.Item item : manifest.items()) {
+            if (item.size() > 0) {
+                files.put(offset, item);
+                offset += item.size();
+            }
+        }
+    }
+
+    @Override
+    public SnapshotDescription description() {
+        return description;
+    }
+
+    @Override
+    public byte[] read(long offset, int maxBytes) throws IOException {
+        byte[] chunk = new byte[(int) Math.min(maxBytes, description.sizeBytes() - offset)];
+        int filled = 0;
+        if (offset < manifest.bytes().length) {
+            filled = (int) Math.min(chunk.length, manifest.bytes().length - offset);
+            System.arraycopy(manifest.bytes(), (int) offset, chunk, 0, filled);
+        }
+        while (filled < chunk.length) {
+            filled += readFile(offset + filled, chunk, filled);
+        }
+        hasReachedEnd = offset + filled == description.sizeBytes();
+        return chunk;
+    }
+
+    /** Reads up to the end of the chunk or of the file, and returns the number of bytes. */
+    private int readFile(long offset, byte[] chunk, int from) throws IOException {
+        long fileOffset = files.floorKey(offset);
+        CheckpointManifest.Item item = files.get(fileOffset);
+        Path path = directory.resolve(item.path());
+        long position = offset - fileOffset;
+        if (fileOffset != openOffset || position == 0) {
+            open(path, fileOffset);
+        }
+        int length = (int) Math.min(chunk.length - from, item.size() - position);
+        CheckpointManifest.readFully(open, ByteBuffer.wrap(chunk, from, length), position);
+        if (position == checkedBytes) {
+            checksum.update(chunk, from, length);
+        } else if (position + length > checkedBytes) {
+            CheckpointManifest.update(checksum, open, checkedBytes, position + length);
+        }
+        checkedBytes = Math.max(checkedBytes, position + length);
+        if (checkedBytes == item.size() && (int) checksum.getValue() != item.checksum()) {
+            throw new SnapshotDamagedException(path
+                    + " has changed since the checkpoint was made; a checkpoint may hard-link only immutable files");
+        }
+        return length;
+    }
+
+    private void open(Path path, long offset) throws IOException {
+        closeFile();
+        try {
+            open = FileChannel.open(path);
+        } catch (NoSuchFileException e) {
+            throw new SnapshotDamagedException(path + " was deleted after the checkpoint was made");
+        }
+        openOffset = offset;
+        checkedBytes = 0;
+        checksum.reset();
+    }
+
+    private void closeFile() throws IOException {
+        openOffset = -1;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        try {
+            closeFile();
+        } catch (IOException e) {
+            throw new StorageException("cannot close a file in " + directory + ": " + e.getMessage(), e);
+        } finally {
+            onClose.accept(hasReachedEnd);
+        }
+    }
+}

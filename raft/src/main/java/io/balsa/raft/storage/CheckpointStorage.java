@@ -1,0 +1,212 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The snapshots of a state on disk. A local snapshot is only a marker of a few bytes in an ordinary storage. It says that the store is durable up
+ * to its index, or that a received checkpoint of that index is. What is sent and received are checkpoints. Thread-safe.
+ */
+final class CheckpointStorage implements SnapshotStorage, Checkpoints {
+    /** The content of a marker. No state in memory takes it for one of its formats. */
+    static final byte[] MARKER = {-1, -1, -1, -1};
+
+    private final SnapshotStorage markers;
+    private final StoreDirectory directory;
+    private final Runnable closeStore;
+
+    // Guarded by this.
+    private final List<CompletableFuture<Source>> requests = new ArrayList<>();
+    private final List<Checkpoint> checkpoints = new ArrayList<>();
+
+    /** A checkpoint stays after a failed transfer, so that the next one can resume, until a newer snapshot makes it obsolete. */
+    private static final class Checkpoint {
+        private final Path files;
+        private final CheckpointManifest manifest;
+        private final SnapshotDescription description;
+        private int readers;
+        private boolean isDone;
+
+        Checkpoint(Path files, CheckpointManifest manifest, SnapshotMetadata metadata) {
+            this.files = files;
+            this.manifest = manifest;
+            this.description = manifest.describe(metadata);
+        }
+    }
+
+    // The last local marker that was begun, and the received one that is being written. Guarded by this.
+    private SnapshotMetadata writing;
+    private SnapshotMetadata marking;
+
+    CheckpointStorage(SnapshotStorage markers, StoreDirectory directory, Runnable closeStore) {
+        this.markers = markers;
+        this.directory = directory;
+        this.closeStore = closeStore;
+    }
+
+    @Override
+    public synchronized CompletableFuture<Source> request() {
+        CompletableFuture<Source> request = new CompletableFuture<>();
+        checkpoints.stream()
+                .filter(this::isCurrent)
+                .findFirst()
+                .ifPresentOrElse(checkpoint -> request.complete(read(checkpoint)), () -> requests.add(request));
+        return request;
+    }
+
+    private boolean isCurrent(Checkpoint checkpoint) {
+        return !checkpoint.isDone
+                && checkpoint.description.metadata().index()
+                        >= latest().map(marker -> marker.metadata().index()).orElse(0L);
+    }
+
+    /** Whether a follower waits for a checkpoint. */
+    synchronized boolean isRequested() {
+        requests.removeIf(CompletableFuture::isDone);
+        return !requests.isEmpty();
+    }
+
+    /** Takes over the checkpoint of the snapshot that is being written. */
+    synchronized void offer(Path files, CheckpointManifest manifest) {
+        Checkpoint checkpoint = new Checkpoint(files, manifest, writing);
+        checkpoints.add(checkpoint);
+        for (CompletableFuture<Source> request : requests) {
+            Source source = read(checkpoint);
+            if (!request.complete(source)) {
+                source.close();
+            }
+        }
+        requests.clear();
+    }
+
+    private Source read(Checkpoint checkpoint) {
+        checkpoint.readers++;
+        return new CheckpointSource(
+                checkpoint.files, checkpoint.manifest, checkpoint.description, wasSent -> closed(checkpoint, wasSent));
+    }
+
+    private synchronized void closed(Checkpoint checkpoint, boolean wasSent) {
+        checkpoint.readers--;
+        checkpoint.isDone |= wasSent;
+        deleteUnused();
+    }
+
+    private synchronized void deleteUnused() {
+        for (Checkpoint checkpoint : List.copyOf(checkpoints)) {
+            if (checkpoint.readers == 0 && !isCurrent(checkpoint)) {
+                checkpoints.remove(checkpoint);
+                StoreDirectory.deleteQuietly(checkpoint.files);
+            }
+        }
+    }
+
+    @Override
+    public Writing write(SnapshotMetadata metadata) {
+        synchronized (this) {
+            requireDifferent(metadata, marking);
+            writing = metadata;
+        }
+        return markers.write(metadata);
+    }
+
+    /** A follower may reach the index of a checkpoint by its log while it receives that. Both markers would be written to one file. */
+    private static void requireDifferent(SnapshotMetadata marker, SnapshotMetadata other) {
+        if (marker.equals(other)) {
+            throw new StorageException("the snapshot at index " + marker.index() + " is both taken and received");
+        }
+    }
+
+    @Override
+    public Receiving receive(SnapshotDescription description) {
+        try {
+            return new CheckpointReceiving(directory, description, () -> mark(description.metadata()));
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("receive a checkpoint for", directory.store(), e);
+        }
+    }
+
+    /** From here on, a restart installs the received checkpoint. */
+    private void mark(SnapshotMetadata metadata) {
+        synchronized (this) {
+            requireDifferent(metadata, writing);
+            marking = metadata;
+        }
+        try (Writing marker = markers.write(metadata)) {
+            marker.output().write(MARKER);
+            marker.publish();
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("mark a checkpoint for", directory.store(), e);
+        } finally {
+            synchronized (this) {
+                marking = null;
+            }
+        }
+    }
+
+    /** A marker is of no use to another server. */
+    @Override
+    public Optional<Source> open(SnapshotDescription description) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void deleteOlder() {
+        markers.deleteOlder();
+        deleteUnused();
+    }
+
+    @Override
+    public void discard(SnapshotDescription description) {
+        markers.discard(description);
+        synchronized (this) {
+            checkpoints.forEach(checkpoint -> checkpoint.isDone |= checkpoint.description.equals(description));
+            deleteUnused();
+        }
+    }
+
+    @Override
+    public Optional<SnapshotDescription> latest() {
+        return markers.latest();
+    }
+
+    @Override
+    public Optional<SnapshotDescription> before(SnapshotDescription newer) {
+        return markers.before(newer);
+    }
+
+    @Override
+    public InputStream read(SnapshotDescription description) throws IOException {
+        return markers.read(description);
+    }
+
+    @Override
+    public List<String> discarded() {
+        return markers.discarded();
+    }
+
+    @Override
+    public long discardedIndex() {
+        return markers.discardedIndex();
+    }
+
+    @Override
+    public String where() {
+        return markers.where();
+    }
+
+    @Override
+    public void close() {
+        markers.close();
+        closeStore.run();
+    }
+}

@@ -1,0 +1,397 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.port.CommandFailedException;
+import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+
+/**
+ * Runs a {@link DiskState} as the state machine of a node.
+ *
+ * <p>The store's position lies between the latest snapshot and the end of the durable log. It is not below, because a snapshot is published
+ * only after the store is synced. It is not above, because the node applies only entries that its own log has synced. So a start can verify the
+ * position against the log, and anything else is an error. The node begins at its snapshot as always, and this class skips what the store has.
+ *
+ * @param <S> the type of the store
+ */
+public final class DiskMachine<S extends DiskState> implements HostedMachine {
+    private static final long REPLAY_BYTES = 4 << 20;
+    private static final int MAX_BATCH = 1024;
+    private static final long CLOSE_SECONDS = 30;
+
+    private final DiskState.Opener<S> opener;
+    private final StoreDirectory directory;
+    private final String group;
+    private final String wayOut;
+
+    /** Shared by concurrent reads, so that the store is not closed under them. */
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    private CheckpointStorage snapshots;
+    private boolean isConcurrent;
+
+    /** Null while it is closed. */
+    private volatile S store;
+
+    private StorePosition position = StorePosition.EMPTY;
+
+    /** The last entry that the node has applied or restored. It is below the position while entries are skipped. */
+    private long appliedIndex;
+
+    /** A sync that is retried can succeed although data was lost. */
+    private volatile RuntimeException syncFailure;
+
+    /** @param group the same on all members, and different for other groups */
+    public DiskMachine(DiskState.Opener<S> opener, StoreDirectory directory, String group, String wayOut) {
+        this.opener = opener;
+        this.directory = directory;
+        this.group = group;
+        this.wayOut = wayOut;
+    }
+
+    /** The open store, for the thread that applies entries. After an install it is another object. */
+    public S store() {
+        return store;
+    }
+
+    /**
+     * Runs an action on the store beside the thread that applies entries.
+     *
+     * @return false if the store is closed
+     */
+    public boolean readConcurrently(Consumer<? super S> action) {
+        lock.readLock().lock();
+        try {
+            if (store != null) {
+                action.accept(store);
+            }
+            return store != null;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public boolean isOnDisk() {
+        return true;
+    }
+
+    @Override
+    public boolean allowsConcurrentReads() {
+        return isConcurrent;
+    }
+
+    @Override
+    public SnapshotStorage open(LogStorage log, SnapshotStorage markers) {
+        Optional<SnapshotMetadata> marked = markers.latest().map(SnapshotDescription::metadata);
+        snapshots = new CheckpointStorage(markers, directory, this::close);
+        try {
+            directory.recover(marked.map(SnapshotMetadata::index).orElse(0L));
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("prepare", directory.store(), e);
+        }
+        try {
+            openStore();
+            isConcurrent = store.isConcurrent();
+            verifyPosition(log, marked);
+            marked.filter(snapshot -> snapshot.index() > position.index())
+                    .ifPresent(snapshot -> replayUpTo(snapshot, log));
+            return snapshots;
+        } catch (RuntimeException failure) {
+            try {
+                close();
+            } catch (RuntimeException another) {
+                failure.addSuppressed(another);
+            }
+            throw failure;
+        }
+    }
+
+    private void openStore() {
+        store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
+        position = StorePosition.decode(call("return its position", store::position), group)
+                .orElseThrow(() ->
+                        unusable("belongs to another group, or position() does not return what apply() was given"));
+    }
+
+    private void verifyPosition(LogStorage log, Optional<SnapshotMetadata> marked) {
+        long index = position.index();
+        boolean isInLog = index >= log.firstIndex() && index <= log.lastIndex();
+        if (marked.filter(position::isAt).isPresent() && !(isInLog && log.termAt(index) == position.term())) {
+            // The log begins after the snapshot, or the node resets it next.
+            return;
+        }
+        long markedIndex = marked.map(SnapshotMetadata::index).orElse(0L);
+        if (index > log.lastIndex() && index > markedIndex) {
+            throw unusable("is at entry " + index + ", but the log ends at entry " + log.lastIndex()
+                    + ": the store is from another member, or the log is an older copy");
+        }
+        boolean canReplay = markedIndex <= log.lastIndex() && (isInLog || (index == 0 && log.firstIndex() == 1));
+        if (index < markedIndex && !canReplay) {
+            throw unusable(
+                    "is at entry " + index + ", but was synced at entry " + markedIndex
+                            + ", and the log no longer has the entries between: the store was deleted or is an older copy, or sync() is not durable");
+        }
+        if (index > 0
+                && !(isInLog
+                        && position.equals(StorePosition.of(
+                                log.read(index, index, REPLAY_BYTES).get(0))))) {
+            throw unusable("has applied another entry " + index
+                    + " than this log has: it belongs to another group of the same name");
+        }
+    }
+
+    /** Repairs a store that is older than the snapshot, from a log that still has the entries. */
+    private void replayUpTo(SnapshotMetadata marked, LogStorage log) {
+        if (log.termAt(marked.index()) != marked.term()) {
+            throw unusable("is at entry " + position.index() + ", and the log does not lead to the snapshot at "
+                    + marked.index());
+        }
+        while (position.index() < marked.index()) {
+            long from = position.index() + 1;
+            applyAll(log.read(from, Math.min(marked.index(), from + MAX_BATCH - 1), REPLAY_BYTES));
+        }
+        sync();
+        appliedIndex = 0;
+    }
+
+    private StorageException unusable(String why) {
+        return new StorageException("the store in " + directory.store() + " " + why
+                + ". Put the right store back. If it is lost and a majority of the members have theirs, " + wayOut);
+    }
+
+    @Override
+    public List<byte[]> applyAll(List<LogEntry> entries) {
+        List<DiskState.Command> commands = new ArrayList<>(entries.size());
+        for (LogEntry entry : entries) {
+            if (isNewCommand(entry)) {
+                // A copy, because the log still holds the entry and sends it to other members.
+                commands.add(new DiskState.Command(
+                        entry.index(),
+                        entry.term(),
+                        entry.timeMillis(),
+                        entry.payload().clone()));
+            }
+        }
+        StorePosition last = StorePosition.of(entries.get(entries.size() - 1));
+        byte[][] results = new byte[entries.size()][];
+        if (last.index() > position.index()) {
+            Iterator<byte[]> returned =
+                    write(commands, entries.get(0).index(), last).iterator();
+            Arrays.setAll(results, i -> isNewCommand(entries.get(i)) ? returned.next() : null);
+            position = last;
+        }
+        appliedIndex = last.index();
+        return Arrays.asList(results);
+    }
+
+    private boolean isNewCommand(LogEntry entry) {
+        return entry.type() == EntryType.COMMAND && entry.index() > position.index();
+    }
+
+    private List<byte[]> write(List<DiskState.Command> commands, long firstIndex, StorePosition last) {
+        try {
+            List<byte[]> results = store.apply(Collections.unmodifiableList(commands), last.encode(group));
+            if (results == null || results.size() != commands.size()) {
+                throw new IllegalStateException(
+                        "apply must return one result for each of its " + commands.size() + " commands");
+            }
+            return results;
+        } catch (Exception failure) {
+            throw new CommandFailedException(
+                    store.getClass().getSimpleName() + " failed on the entries " + firstIndex + " to " + last.index()
+                            + " with " + failure
+                            + ". Remove the cause, and start this member again; it then applies them again",
+                    failure);
+        }
+    }
+
+    @Override
+    public byte[] apply(LogEntry entry) {
+        return applyAll(List.of(entry)).get(0);
+    }
+
+    @Override
+    public void read(byte[] query, CompletableFuture<byte[]> reply) {
+        throw new UnsupportedOperationException("a state on disk is read by functions, with RaftGroup.read");
+    }
+
+    @Override
+    public long nextDeadlineMillis() {
+        return NO_DEADLINE;
+    }
+
+    private void sync() {
+        if (syncFailure != null) {
+            throw syncFailure;
+        }
+        try {
+            store.sync();
+        } catch (Exception failure) {
+            // No StorageException, which the snapshot writer would take for a reason to try again.
+            syncFailure = new IllegalStateException(describe("sync", failure), failure);
+            throw syncFailure;
+        }
+    }
+
+    @Override
+    public Snapshot cutSnapshot() {
+        if (!Arrays.equals(call("return its position", store::position), position.encode(group))) {
+            throw new IllegalStateException(
+                    store.getClass().getSimpleName()
+                            + ".position() does not return what the last apply() was given. Store the position with every batch, also an empty one");
+        }
+        if (!isConcurrent) {
+            sync();
+        }
+        Cut cut = new Cut(appliedIndex);
+        // A store that is ahead would be ahead of the receiver's log too.
+        if (position.index() == appliedIndex && snapshots.isRequested()) {
+            cut.makeCheckpoint();
+        }
+        return cut;
+    }
+
+    /** A marker, and a checkpoint if a follower waits for one. */
+    private final class Cut implements Snapshot {
+        private final long index;
+        private Path checkpoint;
+        private Exception failure;
+
+        Cut(long index) {
+            this.index = index;
+        }
+
+        void makeCheckpoint() {
+            checkpoint = directory.newCheckpoint();
+            try {
+                store.checkpoint(checkpoint);
+            } catch (Exception e) {
+                failure = e;
+            }
+        }
+
+        @Override
+        public long index() {
+            return index;
+        }
+
+        @Override
+        public void writeTo(OutputStream output) throws IOException {
+            if (isConcurrent) {
+                sync();
+            }
+            directory.deleteReceivedUpTo(index);
+            if (failure != null) {
+                throw new IOException(describe("make a checkpoint", failure), failure);
+            }
+            if (checkpoint != null) {
+                // An empty write fails once the node stops.
+                snapshots.offer(checkpoint, CheckpointManifest.of(checkpoint, () -> output.write(new byte[0], 0, 0)));
+                checkpoint = null;
+            }
+            output.write(CheckpointStorage.MARKER, 0, CheckpointStorage.MARKER.length);
+        }
+
+        @Override
+        public void close() {
+            if (checkpoint != null) {
+                StoreDirectory.deleteQuietly(checkpoint);
+            }
+        }
+    }
+
+    /** Gets a marker: at the start, when the store is at it or beyond, or that of a received checkpoint. */
+    @Override
+    public void restore(InputStream input) throws IOException {
+        input.transferTo(OutputStream.nullOutputStream());
+    }
+
+    @Override
+    public void restored(SnapshotMetadata snapshot) {
+        if (position.index() < snapshot.index()) {
+            install(snapshot);
+        }
+        appliedIndex = snapshot.index();
+    }
+
+    private void install(SnapshotMetadata snapshot) {
+        lock.writeLock().lock();
+        try {
+            closeStore();
+            directory.install(snapshot.index());
+            openStore();
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("install a checkpoint as", directory.store(), e);
+        } finally {
+            lock.writeLock().unlock();
+        }
+        if (!position.isAt(snapshot)) {
+            throw unusable("is a checkpoint of entry " + snapshot.index() + ", but its position is entry "
+                    + position.index() + ": checkpoint() must include all writes, also those that are not synced");
+        }
+    }
+
+    private void close() {
+        try {
+            if (!lock.writeLock().tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                throw new IllegalStateException(
+                        "a read does not return, so the store in " + directory.store() + " is left open");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted, so the store in " + directory.store() + " is left open", e);
+        }
+        try {
+            closeStore();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    private void closeStore() {
+        S open = store;
+        store = null;
+        if (open != null) {
+            call("close", () -> {
+                open.close();
+                return null;
+            });
+        }
+    }
+
+    private <T> T call(String what, Callable<T> call) {
+        try {
+            return call.call();
+        } catch (Exception failure) {
+            throw new StorageException(describe(what, failure), failure);
+        }
+    }
+
+    private String describe(String what, Exception failure) {
+        return "the application's store in " + directory.store() + " failed to " + what + ": " + failure;
+    }
+}

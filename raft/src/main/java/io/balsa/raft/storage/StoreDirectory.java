@@ -1,0 +1,163 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.core.SnapshotDescription;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directories of a state on disk, and the renames between them. Thread-safe.
+ *
+ * <table>
+ * <caption>Its content</caption>
+ * <tr><td>{@code store}<td>the application's store
+ * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being sent
+ * <tr><td>{@code incoming-<id>}<td>the received part of a checkpoint
+ * <tr><td>{@code received-<index>}<td>a complete and durable one. It stays until it is installed, or the store is durable beyond it
+ * <tr><td>{@code replaced}<td>the former store, during an install
+ * </table>
+ */
+public final class StoreDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+    private static final String CHECKPOINT = "checkpoint-";
+    private static final String INCOMING = "incoming-";
+    private static final String RECEIVED = "received-";
+    private static final String REPLACED = "replaced";
+
+    private final Path root;
+    private final Syncer syncer;
+    private final AtomicLong checkpoints = new AtomicLong();
+
+    public StoreDirectory(Path root, Syncer syncer) {
+        this.root = root;
+        this.syncer = syncer;
+    }
+
+    Syncer syncer() {
+        return syncer;
+    }
+
+    Path store() {
+        return root.resolve("store");
+    }
+
+    /** Finishes an interrupted install of the latest snapshot, and deletes what the last run no longer needs. */
+    synchronized void recover(long snapshotIndex) throws IOException {
+        if (!Files.isDirectory(root)) {
+            PrivateFiles.createDirectories(root);
+            syncer.forceDirectory(root.toAbsolutePath().getParent());
+        }
+        if (hasReceived(snapshotIndex)) {
+            install(snapshotIndex);
+        }
+        PrivateFiles.createDirectories(store());
+        syncer.forceDirectory(root);
+        for (Path left : SnapshotFiles.list(root, "{" + CHECKPOINT + "*," + RECEIVED + "*," + REPLACED + "}")) {
+            delete(left);
+        }
+        for (Path part : SnapshotFiles.list(root, INCOMING + "*")) {
+            if (SnapshotFiles.indexOf(Path.of(part.getFileName().toString().substring(INCOMING.length())))
+                    <= snapshotIndex) {
+                delete(part);
+            }
+        }
+    }
+
+    Path newCheckpoint() {
+        return root.resolve(CHECKPOINT + checkpoints.incrementAndGet());
+    }
+
+    /** The directory in which a checkpoint is received, with the files of an earlier attempt. Deletes those of other checkpoints. */
+    Path incoming(SnapshotDescription checkpoint) throws IOException {
+        Path incoming =
+                root.resolve(INCOMING + checkpoint.metadata().index() + "-" + Long.toHexString(checkpoint.checksum()));
+        for (Path other : SnapshotFiles.list(root, INCOMING + "*")) {
+            if (!other.equals(incoming)) {
+                delete(other);
+            }
+        }
+        PrivateFiles.createDirectories(incoming);
+        return incoming;
+    }
+
+    private Path received(long index) {
+        return root.resolve(RECEIVED + index);
+    }
+
+    boolean hasReceived(long index) {
+        return Files.isDirectory(received(index));
+    }
+
+    /** Gives a complete and durable checkpoint its name. An earlier one of that index stays, since a snapshot may already rely on it. */
+    synchronized void publish(Path files, long index) throws IOException {
+        if (!hasReceived(index)) {
+            Files.move(files, received(index), StandardCopyOption.ATOMIC_MOVE);
+        }
+        syncer.forceDirectory(root);
+    }
+
+    /** Replaces the closed store. Until the second rename the checkpoint keeps its name, so {@link #recover} can repeat this after a crash. */
+    synchronized void install(long index) throws IOException {
+        Path replaced = root.resolve(REPLACED);
+        delete(replaced);
+        if (Files.exists(store())) {
+            Files.move(store(), replaced, StandardCopyOption.ATOMIC_MOVE);
+            syncer.forceDirectory(root);
+        }
+        Files.move(received(index), store(), StandardCopyOption.ATOMIC_MOVE);
+        syncer.forceDirectory(root);
+        deleteQuietly(replaced);
+    }
+
+    /** Deletes the received checkpoints up to an index at which the store is durable. */
+    synchronized void deleteReceivedUpTo(long index) {
+        try {
+            for (Path received : SnapshotFiles.list(root, RECEIVED + "*")) {
+                if (Long.parseLong(received.getFileName().toString().substring(RECEIVED.length())) <= index) {
+                    // Renamed first: after a crash, what is left of it must not be installed.
+                    Path obsolete = Files.move(received, newCheckpoint(), StandardCopyOption.ATOMIC_MOVE);
+                    syncer.forceDirectory(root);
+                    delete(obsolete);
+                }
+            }
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("can't delete an old checkpoint in {}; trying again after the next snapshot", root, e);
+        }
+    }
+
+    /** For a directory that the next start deletes otherwise. */
+    static void deleteQuietly(Path directory) {
+        try {
+            delete(directory);
+        } catch (IOException e) {
+            LOG.warn("can't delete {}; trying again at the next start", directory, e);
+        }
+    }
+
+    /** Deletes a directory with its content, if it exists. */
+    public static void delete(Path directory) throws IOException {
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            List<Path> paths = walk(directory);
+            for (int i = paths.size() - 1; i >= 0; i--) {
+                Files.delete(paths.get(i));
+            }
+        }
+    }
+
+    /** A directory and everything below it, parents first. */
+    public static List<Path> walk(Path directory) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return paths.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -40,6 +40,12 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
+    <!-- The store of the RocksDB example, in the version that the benchmarks get with SOFAJRaft. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>8.8.1</version>
+    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -84,6 +90,9 @@
                     <exclude>META-INF/*.kotlin_module</exclude>
                     <exclude>google/protobuf/*.proto</exclude>
                     <exclude>balsa/*.proto</exclude>
+                    <exclude>librocksdbjni-linux-ppc64le*</exclude>
+                    <exclude>librocksdbjni-linux-s390x*</exclude>
+                    <exclude>librocksdbjni-linux32*</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -59,6 +59,18 @@ class ExamplesIT {
     }
 
     @Test
+    void threeStoresKeepEveryAcknowledgedWrite() throws Exception {
+        start("rocksdb");
+
+        assertThat(awaitExitCode()).as(Files.readString(out)).isZero();
+
+        assertThat(Files.readAllLines(out))
+                .filteredOn(line -> line.endsWith("has exactly the acknowledged writes"))
+                .hasSize(3);
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
     void threeApplicationsSurviveTheDeathOfTheirLeader() throws Exception {
         start("spring-boot");
         List<ProcessHandle> instances = awaitInstances();

@@ -30,8 +30,8 @@ class DocumentsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, EmbeddingExample",
-        "docs/embedding.md, Prices",
-        "docs/embedding.md, ManyGroupsExample",
+        "docs/library.md, Prices",
+        "docs/library.md, ManyGroupsExample",
     })
     void theExamplesAreThoseThatCompile(String document, String type) {
         List<String> source = Repository.lines("server/src/test/java/io/balsa/server/" + type + ".java");

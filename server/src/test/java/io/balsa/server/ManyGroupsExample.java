@@ -6,7 +6,7 @@ import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import java.nio.file.Path;
 
-/** The example of many groups in docs/embedding.md. It only has to compile. */
+/** The example of many groups in docs/library.md. It only has to compile. */
 final class ManyGroupsExample {
     private ManyGroupsExample() {}
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the replicated map of docs/embedding.md on three JVMs of this machine. */
+/** Runs the replicated map of docs/library.md on three JVMs of this machine. */
 @Timeout(180)
 @Tag("slow")
 class PricesTest {

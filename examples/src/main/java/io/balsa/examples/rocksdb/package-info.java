@@ -1,0 +1,2 @@
+/** A replicated RocksDB: {@code ./balsa example rocksdb}. Begin with {@link io.balsa.examples.rocksdb.RocksStore}. */
+package io.balsa.examples.rocksdb;

@@ -63,26 +63,27 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <netty.version>4.2.20.Final</netty.version>
-    <agrona.version>2.6.0</agrona.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <agrona.version>2.6.1</agrona.version>
     <jctools.version>4.0.7</jctools.version>
-    <zstd-jni.version>1.5.7-9</zstd-jni.version>
-    <lz4-java.version>1.11.4</lz4-java.version>
+    <zstd-jni.version>1.6.0-2</zstd-jni.version>
+    <lz4-java.version>1.16.0</lz4-java.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!--
       What this compiler generates runs with protobuf-java 3.25 and 4, if it is compiled against 3.25; later code refuses an older
       runtime. See https://protobuf.dev/support/cross-version-runtime-guarantee.
     -->
     <protoc.version>3.25.9</protoc.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- Logback and Micrometer in the lines of Spring Boot 3.5, for the libraries. The server has newer ones. -->
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- The clients of other lock services: optional dependencies of lock. -->
     <curator.version>5.9.0</curator.version>
-    <jackson-core.version>2.22.3</jackson-core.version>
+    <jackson-core.version>2.23.1</jackson-core.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <resilience4j.version>2.3.0</resilience4j.version>
     <consul-client.version>1.12.1</consul-client.version>
@@ -96,7 +97,7 @@
     <kotlin.version>1.9.25</kotlin.version>
     <kotlin-coroutines.version>1.8.1</kotlin-coroutines.version>
     <micrometer.version>1.15.12</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- What Balsa is measured against: dependencies of bench alone. -->
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <microraft.version>0.7</microraft.version>

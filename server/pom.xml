@@ -18,7 +18,24 @@
     <!-- The jar has all libraries inside: it is downloaded and run. Who depended on it would have everything twice. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
+    <!-- The jar ships current versions. It need not work with those of Spring Boot 3.5, as the libraries do. -->
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <balsa.licenses.skip>false</balsa.licenses.skip>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- Otherwise Spring, which tests use, could select older parts of Micrometer for the jar. -->
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -161,6 +178,27 @@
     <finalName>balsa</finalName>
     <plugins>
       <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <skip>${balsa.licenses.skip}</skip>
+              <projectType>application</projectType>
+              <outputName>balsa.cdx</outputName>
+              <includeProvidedScope>false</includeProvidedScope>
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -186,6 +224,9 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
+                    <!-- They would overwrite each other. THIRD-PARTY.txt has them all. -->
+                    <exclude>META-INF/LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
                     <!-- JNA, JFFI and the libraries for compression bring native code for systems that Balsa is not run on. -->
                     <exclude>aix/**</exclude>
                     <exclude>freebsd/**</exclude>
@@ -215,13 +256,17 @@
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>${project.basedir}/../LICENSE</file>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                  <file>${project.basedir}/../NOTICE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/THIRD-PARTY.txt</resource>
+                  <file>${project.build.directory}/THIRD-PARTY.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.balsa.server.Balsa</mainClass>
@@ -241,9 +286,32 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Sets the version that names the directory in the archive. -->
+        <!-- Also sets the version that names the directory in the archive. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- After the SBOM, which it reads. An unknown licence fails the build. -->
+            <id>third-party</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${balsa.licenses.skip}</skip>
+              <target>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="src/licenses/ThirdParty.java"/>
+                  <arg file="${project.build.directory}/balsa.cdx.xml"/>
+                  <arg pathref="maven.runtime.classpath"/>
+                  <arg file="src/licenses"/>
+                  <arg file="${project.build.directory}/THIRD-PARTY.txt"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -294,9 +362,10 @@
 
   <profiles>
     <profile>
-      <!-- The launcher ./balsa builds the jar only. -->
+      <!-- The launcher ./balsa builds the jar only, for use on this machine. -->
       <id>quick</id>
       <properties>
+        <balsa.licenses.skip>true</balsa.licenses.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>
       </properties>
     </profile>

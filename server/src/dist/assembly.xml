@@ -20,6 +20,22 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../NOTICE</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.basedir}/../SECURITY.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.build.directory}/THIRD-PARTY.txt</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.build.directory}/balsa.cdx.json</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/../deploy/systemd/balsa.service</source>
       <outputDirectory>systemd</outputDirectory>
       <fileMode>0644</fileMode>

@@ -55,7 +55,8 @@ class ArchiveIT {
             }
         }
         try (Stream<Path> files = Files.walk(directory)) {
-            assertThat(files.map(file -> file.getFileName().toString())).contains("prometheus-alerts.yml");
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .contains("prometheus-alerts.yml", "NOTICE", "SECURITY.md", "THIRD-PARTY.txt", "balsa.cdx.json");
         }
     }
 

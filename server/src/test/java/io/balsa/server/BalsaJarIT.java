@@ -9,6 +9,7 @@ import io.balsa.server.support.Host;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -93,9 +94,17 @@ class BalsaJarIT {
     }
 
     @Test
-    void containsItsLicence() throws IOException {
+    void containsItsLicenceAndThoseOfItsLibraries() throws IOException {
         try (JarFile jar = new JarFile(JarProcess.jar().toFile())) {
             assertThat(jar.getEntry("META-INF/LICENSE")).isNotNull();
+            assertThat(jar.getInputStream(jar.getEntry("META-INF/NOTICE")))
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("Logback", "SLF4J", "Protocol Buffers", "Zstandard");
+            assertThat(jar.getInputStream(jar.getEntry("META-INF/THIRD-PARTY.txt")))
+                    .asString(StandardCharsets.UTF_8)
+                    .containsPattern("com.google.protobuf:protobuf-java:\\S+  BSD-3-Clause")
+                    .contains("Eclipse Public License", "META-INF/FastDoubleParser-LICENSE")
+                    .doesNotContain("org.junit", "org.springframework:");
         }
     }
 

@@ -200,7 +200,12 @@ class DocumentsTest {
                     .sorted()
                     .toList();
             return Stream.concat(
-                    Stream.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "examples/spring-boot/README.md"),
+                    Stream.of(
+                            "README.md",
+                            "ARCHITECTURE.md",
+                            "CONTRIBUTING.md",
+                            "SECURITY.md",
+                            "examples/spring-boot/README.md"),
                     found.stream());
         }
     }

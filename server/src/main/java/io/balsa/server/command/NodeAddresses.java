@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * The nodes that the addresses of {@code --cluster} stand for. One name may have an IP address for each node, as a headless Service has, and
@@ -21,12 +24,13 @@ import java.util.concurrent.TimeUnit;
 public record NodeAddresses(List<HostAndPort> nodes, List<HostAndPort> alternatives) {
     /** A name that can't be resolved in time stays as it is, and its connection reports why. */
     static NodeAddresses resolve(List<HostAndPort> given, Duration timeout) {
+        long endNanos = System.nanoTime() + timeout.toNanos();
         List<CompletableFuture<List<InetAddress>>> lookups =
-                given.stream().map(address -> lookUp(address.host(), timeout)).toList();
+                given.stream().map(address -> beginLookUp(address.host())).toList();
         List<HostAndPort> nodes = new ArrayList<>();
         List<HostAndPort> alternatives = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {
-            List<InetAddress> found = lookups.get(i).join();
+            List<InetAddress> found = await(lookups.get(i), endNanos);
             List<HostAndPort> preferred = new ArrayList<>();
             for (InetAddress address : found) {
                 (address.getClass() == found.get(0).getClass() ? preferred : alternatives)
@@ -37,18 +41,28 @@ public record NodeAddresses(List<HostAndPort> nodes, List<HostAndPort> alternati
         return new NodeAddresses(List.copyOf(nodes), List.copyOf(alternatives));
     }
 
-    private static CompletableFuture<List<InetAddress>> lookUp(String host, Duration timeout) {
+    private static CompletableFuture<List<InetAddress>> beginLookUp(String host) {
         if (PinnedHost.literalOf(host) != null) {
             return CompletableFuture.completedFuture(List.of());
         }
         return CompletableFuture.supplyAsync(() -> lookUp(host), task -> DaemonThreads.create("balsa-lookup", task)
-                        .start())
-                .completeOnTimeout(List.of(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+                .start());
+    }
+
+    private static List<InetAddress> await(CompletableFuture<List<InetAddress>> lookup, long endNanos) {
+        try {
+            return lookup.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        } catch (ExecutionException | TimeoutException e) {
+            return List.of();
+        }
     }
 
     private static List<InetAddress> lookUp(String host) {
         try {
-            return List.of(InetAddress.getAllByName(host)).stream().distinct().toList();
+            return Stream.of(InetAddress.getAllByName(host)).distinct().toList();
         } catch (UnknownHostException unknown) {
             return List.of();
         }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.RaftService;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
 final class GroupAssembly<M> {
@@ -29,6 +30,7 @@ final class GroupAssembly<M> {
         this.calls = parts.keep("calls", new GroupCalls(port, description.settings.clusterId, group));
         this.reads = new FunctionReads<>(replica.state(), replica.machine());
         this.leaders = new LeaderListeners(description.id, port.executor());
+        parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
         this.machine = new GroupMachine(name, description, reads, replica.disk(), port.states(), leaders);
         this.parts = parts;
@@ -50,19 +52,32 @@ final class GroupAssembly<M> {
      * @param node a node that is already started
      * @param close closes everything
      */
-    RaftGroup<M> begin(RaftNode node, RaftOptions options, LeaderPriorities priorities, Runnable close) {
+    RaftGroup<M> begin(RaftNode node, RaftOptions options, GroupPeers peers, Runnable close) {
         if (machine.allowsConcurrentReads()) {
             reads.runOn(parts.keep(
                     "reads",
                     new ConcurrentReads<>(
                             description.id, replica.store().orElseThrow(), port.answers(), options.maxPendingReads())));
         }
-        LeaderPriorities.Member member = parts.keep("handover", priorities.add(group, node));
+        LeaderPriorities.Member member =
+                parts.keep("handover", peers.priorities().add(group, node));
         parts.keep("checks", port.states().eachSecond(() -> {
             machine.warnIfSlow();
             member.claimIfPreferred();
         }));
-        port.clients().begin(group, node);
-        return new RaftGroup<>(name, node, calls, reads, leaders, description.requestTimeout, close);
+        port.clients()
+                .begin(
+                        group,
+                        description
+                                .validator
+                                .<RaftService>map(validator -> parts.keep(
+                                        "validator",
+                                        CommandValidation.before(
+                                                node,
+                                                command -> validator.accept(group, command),
+                                                options,
+                                                port.states().newSlot())))
+                                .orElse(node));
+        return new RaftGroup<>(name, node, calls, reads, leaders, peers.versions(), description.requestTimeout, close);
     }
 }

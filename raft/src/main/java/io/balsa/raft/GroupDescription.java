@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -29,6 +30,11 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     Optional<TlsOptions> tls = Optional.empty();
     Duration requestTimeout = Duration.ofSeconds(10);
     boolean hasQuickState;
+    int applicationVersion;
+
+    /** Gets the name of the group and a command. */
+    Optional<BiConsumer<String, byte[]>> validator = Optional.empty();
+
     private Optional<Executor> executor = Optional.empty();
     private UnaryOperator<RaftOptions.Builder> options = UnaryOperator.identity();
 
@@ -124,6 +130,19 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      */
     public B quickState() {
         hasQuickState = true;
+        return self();
+    }
+
+    /**
+     * Declares the version of the application, for {@link RaftGroup#lowestApplicationVersion}. Raise it when the state learns a new command.
+     *
+     * @param version at least 0, which is the default
+     */
+    public B applicationVersion(int version) {
+        if (version < 0) {
+            throw new IllegalArgumentException("the application version must be at least 0, not " + version);
+        }
+        applicationVersion = version;
         return self();
     }
 

@@ -53,7 +53,7 @@ final class GroupsHost implements AutoCloseable {
     private final NettyGroupTransports transports;
     private final RaftHost host;
     private final GroupBootstraps bootstraps;
-    private final LeaderPriorities priorities;
+    private final GroupPeers peers;
 
     /** The log on disk that all groups share; empty if everything is kept in memory. */
     private final Optional<SharedGroupLogs> logs;
@@ -83,7 +83,7 @@ final class GroupsHost implements AutoCloseable {
                         port.tls(),
                         threads));
         transports.serve(port.clients());
-        priorities = LeaderPriorities.over(transports.memberMessages(), options);
+        peers = GroupPeers.over(transports.memberMessages(), options, description.applicationVersion);
         transports.setMemberCommands(new GroupMemberCommands());
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
         // here.
@@ -169,7 +169,7 @@ final class GroupsHost implements AutoCloseable {
         own.release(storage::owns);
         own.keep("node", () -> host.stop(group));
         own.keep("clients", () -> port.clients().end(group));
-        return assembly.begin(node, options, priorities, () -> end(group, own));
+        return assembly.begin(node, options, peers, () -> end(group, own));
     }
 
     private Optional<Path> directoryOf(String group) {

@@ -7,8 +7,10 @@ import io.balsa.raft.node.RoleListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +19,11 @@ import org.slf4j.LoggerFactory;
 final class LeaderListeners implements RoleListener {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderListeners.class);
 
+    /** Short, since the listeners may need the thread that closes, or a lock that it holds. */
+    private static final long CLOSE_SECONDS = 1;
+
     private final NodeId self;
+    private volatile boolean hasListeners;
     private final Executor executor;
     // Guarded by this object's monitor. Only tasks of the executor use that lock.
     private final List<Consumer<? super Optional<NodeId>>> listeners = new ArrayList<>();
@@ -49,6 +55,7 @@ final class LeaderListeners implements RoleListener {
      * @throws IllegalStateException if the executor has ended
      */
     void add(Consumer<? super Optional<NodeId>> listener) {
+        hasListeners = true;
         register(() -> {
             listeners.add(listener);
             tell(() -> listener.accept(leader));
@@ -57,6 +64,7 @@ final class LeaderListeners implements RoleListener {
 
     /** Like {@link #add}. It is called at once if this member leads. */
     void addForLeadership(LeadershipListener listener) {
+        hasListeners = true;
         register(() -> {
             leadershipListeners.add(listener);
             if (fencingToken > 0) {
@@ -108,15 +116,31 @@ final class LeaderListeners implements RoleListener {
 
     /** The node has halted or was closed, and knows no leader from now on. */
     void end() {
-        Runnable end = () -> {
-            hasEnded = true;
-            setLeader(Optional.empty());
-        };
-        if (!later(end)) {
-            synchronized (this) {
-                end.run();
+        if (!later(this::endNow)) {
+            endNow();
+        }
+    }
+
+    /** Waits a moment until the listeners know of the end: the application closes next what their work uses. */
+    void close() {
+        CountDownLatch told = new CountDownLatch(1);
+        if (hasListeners
+                && !Thread.holdsLock(this)
+                && later(() -> {
+                    endNow();
+                    told.countDown();
+                })) {
+            try {
+                told.await(CLOSE_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private synchronized void endNow() {
+        hasEnded = true;
+        setLeader(Optional.empty());
     }
 
     /** Returns false if the executor has ended. */

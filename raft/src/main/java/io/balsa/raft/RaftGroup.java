@@ -56,6 +56,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     private final GroupCalls calls;
     private final FunctionReads<M> reads;
     private final LeaderListeners leaders;
+    private final ApplicationVersions versions;
     private final Duration requestTimeout;
     private final Runnable closeAll;
     private final CompletableFuture<Void> halted;
@@ -66,12 +67,14 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupCalls calls,
             FunctionReads<M> reads,
             LeaderListeners leaders,
+            ApplicationVersions versions,
             Duration requestTimeout,
             Runnable closeAll) {
         this.node = node;
         this.calls = calls;
         this.reads = reads;
         this.leaders = leaders;
+        this.versions = versions;
         this.requestTimeout = requestTimeout;
         this.closeAll = closeAll;
         // The future completes only after all calls know of the halt.
@@ -230,6 +233,15 @@ public final class RaftGroup<M> implements AutoCloseable {
         return node.takeSnapshot();
     }
 
+    /**
+     * The lowest {@linkplain Builder#applicationVersion application version} among the members, learners included. Ask before you propose a command
+     * that older versions don't know. A member that is down counts with the version that it announced last, and as 0 if this process has not
+     * heard from it. Nothing keeps an older version from being started later.
+     */
+    public int lowestApplicationVersion() {
+        return versions.lowestOf(node.members());
+    }
+
     /** The status of this member and of the group, as this member knows it. */
     public NodeStatus status() {
         return node.status();
@@ -354,6 +366,18 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
+         * Checks each command before it enters the log, so that one which {@code apply} can't handle does not halt every member. It runs on the
+         * member that proposes and on the leader, on a thread of its own and beside the state, so it must not read the state. Default: none.
+         *
+         * @param check rejects a command by throwing; the call then fails with a {@link io.balsa.raft.client.MalformedRequestException}
+         */
+        public Builder<M> validator(Consumer<byte[]> check) {
+            Objects.requireNonNull(check, "check");
+            validator = Optional.of((group, command) -> check.accept(command));
+            return this;
+        }
+
+        /**
          * Says that the continuations of your futures are usually quick. Answers that come on the node's own thread then complete their futures there,
          * between its other work. Default: other threads do that, and the change of thread takes time. So chains of commands run
          * faster with this setting, most of all together with {@link #quickState}.
@@ -426,11 +450,11 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupAssembly<M> assembly = new GroupAssembly<>(this, port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
             connections.serve(port.clients());
-            LeaderPriorities priorities = LeaderPriorities.over(connections.memberMessages(), options);
+            GroupPeers peers = GroupPeers.over(connections.memberMessages(), options, applicationVersion);
             connections.setMemberCommands(new GroupMemberCommands());
             RaftNode node =
                     parts.start(builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
-            return assembly.begin(node, options, priorities, parts::close);
+            return assembly.begin(node, options, peers, parts::close);
         }
     }
 }

@@ -6,6 +6,8 @@ import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -82,6 +84,12 @@ public final class RaftGroups implements AutoCloseable {
 
         @Override
         Builder self() {
+            return this;
+        }
+
+        /** Like {@link RaftGroup.Builder#validator}, for all groups. It gets the name of the group too, and groups may call it at the same time. */
+        public Builder validator(BiConsumer<String, byte[]> check) {
+            validator = Optional.of(check);
             return this;
         }
 

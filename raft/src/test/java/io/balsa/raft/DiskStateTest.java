@@ -99,7 +99,7 @@ class DiskStateTest extends GroupFixture {
     @Test
     void aNewMemberGetsACheckpointAndFailsWithoutItsStore() throws Exception {
         RaftGroup<WordStore> first = start(members.builder("n1", data)
-                .options(raft -> raft.compaction(KEEPS_NOTHING))
+                .options(raft -> Members.keepLeader(raft).compaction(KEEPS_NOTHING))
                 .diskState(WordStore::new));
         String large = "x".repeat(700_000);
         add(first, "tea", large);

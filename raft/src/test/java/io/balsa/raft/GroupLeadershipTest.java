@@ -62,7 +62,7 @@ class GroupLeadershipTest extends GroupFixture {
     void aLeadershipStartsOnceEarlierCommandsAreAppliedAndHasALargerToken() throws Exception {
         Members members = new Members("n1", "n2");
         List<RaftGroup<Words>> groups = members.addresses.keySet().stream()
-                .map(id -> start(members.builder(id, data).state(Words::new)))
+                .map(id -> start(members.withoutHandover(id, data).state(Words::new)))
                 .toList();
         RaftGroup<Words> first = leaderOf(groups);
         RaftGroup<Words> second = groups.get(1 - groups.indexOf(first));

@@ -22,6 +22,11 @@ final class Members {
         return addTo(RaftGroup.builder(id)).dataDirectory(data.resolve(id)).options(Members::keepLeader);
     }
 
+    /** Like {@link #builder}, for a member that closes at once, instead of waiting for a successor that is closed already. */
+    RaftGroup.Builder<Void> withoutHandover(String id, Path data) {
+        return builder(id, data).options(raft -> keepLeader(raft).handoverTimeout(Duration.ZERO));
+    }
+
     /**
      * Lets a leader keep its leadership although a busy machine or disk delays it for seconds. The founders of a group
      * still elect the first one at once.

@@ -22,10 +22,10 @@ class PoisonCommandsTest extends GroupFixture {
     @Test
     void theLeaderRejectsACommandOfAMemberWithoutValidator() throws Exception {
         Members members = new Members("n1", "n2");
-        RaftGroup<Words> leader = start(members.builder("n1", data)
+        RaftGroup<Words> leader = start(members.withoutHandover("n1", data)
                 .validator(PoisonCommandsTest::validate)
                 .state(Words::new));
-        RaftGroup<Words> follower = start(members.builder("n2", data).state(Words::new));
+        RaftGroup<Words> follower = start(members.withoutHandover("n2", data).state(Words::new));
         get(propose(follower, "tea=3"));
         get(follower.transferLeadership(leader.id()));
         await(leader::isLeader);
@@ -71,14 +71,14 @@ class PoisonCommandsTest extends GroupFixture {
     void theLowestVersionFollowsARollingUpgrade() {
         Members members = new Members("n1", "n2");
         RaftGroup<Words> upgraded =
-                start(members.builder("n1", data).applicationVersion(3).state(Words::new));
+                start(members.withoutHandover("n1", data).applicationVersion(3).state(Words::new));
         assertThat(upgraded.lowestApplicationVersion()).isZero();
         try (RaftGroup<Words> old =
-                start(members.builder("n2", data).applicationVersion(2).state(Words::new))) {
+                start(members.withoutHandover("n2", data).applicationVersion(2).state(Words::new))) {
             await(() -> upgraded.lowestApplicationVersion() == 2 && old.lowestApplicationVersion() == 2);
         }
         assertThat(upgraded.lowestApplicationVersion()).isEqualTo(2);
-        start(members.builder("n2", data).applicationVersion(4).state(Words::new));
+        start(members.withoutHandover("n2", data).applicationVersion(4).state(Words::new));
         await(() -> upgraded.lowestApplicationVersion() == 3);
     }
 }

@@ -41,7 +41,7 @@ class SlowStateTest extends GroupFixture {
     void aLeaderWhoseStateBlocksFromItsFirstCallKeepsReplicating(boolean inARead) throws Exception {
         Members two = new Members("n1", "n2");
         List<RaftGroup<Words>> groups = two.addresses.keySet().stream()
-                .map(id -> start(two.builder(id, data).state(Words::new)))
+                .map(id -> start(two.withoutHandover(id, data).state(Words::new)))
                 .toList();
         RaftGroup<Words> leader = leaderOf(groups);
         RaftGroup<Words> follower = groups.get(1 - groups.indexOf(leader));

@@ -40,6 +40,8 @@ public final class StoreMember {
         RaftGroup.Builder<RocksStore> builder = RaftGroup.builder(arguments[0])
                 .dataDirectory(Path.of(arguments[0]))
                 .requestTimeout(TIMEOUT)
+                // Four stores share one disk here.
+                .options(raft -> raft.electionTimeout(Duration.ofSeconds(2)))
                 .diskState(RocksStore::new);
         for (int i = 1; i < arguments.length; i++) {
             builder.member("n" + i, arguments[i]);

@@ -485,9 +485,107 @@
             <legacyMode>true</legacyMode>
             <detectLinks>false</detectLinks>
             <detectJavaApiLink>false</detectJavaApiLink>
-            <!-- Made by protoc, or not exported. -->
-            <excludePackageNames>io.balsa.raft.proto:io.balsa.statemachine.proto:io.balsa.statemachine.client:io.balsa.statemachine.client.*</excludePackageNames>
+            <!-- The API of applications. Public types that this list omits are internal. -->
+            <sourceFileIncludes>
+              <include>io/balsa/backends/**/*.java</include>
+              <include>io/balsa/cap/*.java</include>
+              <include>io/balsa/cap/availability/*Options.java</include>
+              <include>io/balsa/cap/availability/*Strategy.java</include>
+              <include>io/balsa/cap/availability/*Exception.java</include>
+              <include>io/balsa/cap/detection/DetectionOptions.java</include>
+              <include>io/balsa/cap/detection/DetectionStrategy.java</include>
+              <include>io/balsa/cap/gossip/Compression.java</include>
+              <include>io/balsa/cap/gossip/core/MergeStrategy.java</include>
+              <include>io/balsa/cap/map/**/*.java</include>
+              <include>io/balsa/contracts/**/*.java</include>
+              <include>io/balsa/discovery/**/*.java</include>
+              <include>io/balsa/lock/**/*.java</include>
+              <include>io/balsa/simulation/**/*.java</include>
+              <include>io/balsa/spring/**/*.java</include>
+              <include>io/balsa/testing/**/*.java</include>
+              <include>io/balsa/transaction/groups/**/*.java</include>
+              <include>io/balsa/transaction/saga/**/*.java</include>
+              <include>io/balsa/raft/*.java</include>
+              <include>io/balsa/raft/adapter/*Exception.java</include>
+              <include>io/balsa/raft/adapter/LogStorageKind.java</include>
+              <include>io/balsa/raft/client/*Exception.java</include>
+              <include>io/balsa/raft/core/Configuration.java</include>
+              <include>io/balsa/raft/core/LogEntry.java</include>
+              <include>io/balsa/raft/core/MembershipChange.java</include>
+              <include>io/balsa/raft/core/NodeId.java</include>
+              <include>io/balsa/raft/core/Role.java</include>
+              <include>io/balsa/raft/node/CompactionPolicy.java</include>
+              <include>io/balsa/raft/node/RaftHost.java</include>
+              <include>io/balsa/raft/node/RaftNode.java</include>
+              <include>io/balsa/raft/node/RaftOptions.java</include>
+              <include>io/balsa/raft/port/CommandFailedException.java</include>
+              <include>io/balsa/raft/port/Credentials.java</include>
+              <include>io/balsa/raft/port/DiskState.java</include>
+              <include>io/balsa/raft/port/NodeStatus.java</include>
+              <include>io/balsa/raft/port/ReadConsistency.java</include>
+              <include>io/balsa/raft/port/Responses.java</include>
+              <include>io/balsa/raft/port/StateMachine.java</include>
+              <include>io/balsa/raft/storage/EncryptionKey*.java</include>
+              <include>io/balsa/raft/tls/TlsFileException.java</include>
+              <include>io/balsa/raft/tls/TlsOptions.java</include>
+              <include>io/balsa/statemachine/access/AccessEvent.java</include>
+              <include>io/balsa/statemachine/access/AccessObserver.java</include>
+              <include>io/balsa/statemachine/access/AuditLog.java</include>
+              <include>io/balsa/statemachine/access/Grant.java</include>
+              <include>io/balsa/statemachine/access/Right.java</include>
+              <include>io/balsa/statemachine/node/CoordinationNode.java</include>
+              <include>io/balsa/statemachine/node/NodeMetrics.java</include>
+              <include>io/balsa/statemachine/session/**/*.java</include>
+              <include>io/balsa/statemachine/tracing/**/*.java</include>
+              <include>io/balsa/statemachine/transaction/**/*.java</include>
+            </sourceFileIncludes>
+            <sourceFileExcludes>
+              <exclude>io/balsa/raft/CutTransport.java</exclude>
+              <exclude>io/balsa/raft/LocalNodes.java</exclude>
+              <exclude>io/balsa/raft/LocalGroup.java</exclude>
+              <exclude>io/balsa/raft/ReplicatedStateMachine.java</exclude>
+            </sourceFileExcludes>
+            <!-- For the omitted types. Javadoc 17 crashes if it finds records on the source path instead. -->
+            <additionalDependencies>
+              <dependency>
+                <groupId>io.balsa</groupId>
+                <artifactId>${project.artifactId}</artifactId>
+                <version>${project.version}</version>
+              </dependency>
+            </additionalDependencies>
           </configuration>
+          <executions>
+            <execution>
+              <!-- For javadoc:aggregate in scripts/release: one site for all artifacts. -->
+              <id>default-cli</id>
+              <configuration>
+                <overview>${maven.multiModuleProjectDirectory}/docs/internals/javadoc-overview.html</overview>
+                <skippedModules>balsa-backends,balsa-server,balsa-test-rules</skippedModules>
+                <additionalDependencies>
+                  <dependency>
+                    <groupId>io.balsa</groupId>
+                    <artifactId>balsa-raft</artifactId>
+                    <version>${project.version}</version>
+                  </dependency>
+                  <dependency>
+                    <groupId>io.balsa</groupId>
+                    <artifactId>balsa-statemachine</artifactId>
+                    <version>${project.version}</version>
+                  </dependency>
+                  <dependency>
+                    <groupId>io.balsa</groupId>
+                    <artifactId>balsa-cap</artifactId>
+                    <version>${project.version}</version>
+                  </dependency>
+                  <dependency>
+                    <groupId>io.balsa</groupId>
+                    <artifactId>balsa-transaction</artifactId>
+                    <version>${project.version}</version>
+                  </dependency>
+                </additionalDependencies>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -3,5 +3,7 @@
  * changes and reads its state through a group. All servers apply the same commands in the same order.
  *
  * <p>Begin with {@link io.balsa.raft.RaftGroup}, which is one group. {@link io.balsa.raft.RaftGroups} runs many groups in one process.
+ *
+ * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft;

@@ -3,5 +3,7 @@
  * clock, no random numbers and no threads, so equal log entries give equal states on all servers. Begin with {@link
  * io.balsa.statemachine.CoordinationStateMachine}, then {@code CommandExecutor} and {@code LockTable}; the limits are in {@link
  * io.balsa.statemachine.StateLimit}.
+ *
+ * <p><b>Internal.</b> Released types keep working, but new code should not use this package.
  */
 package io.balsa.statemachine;

@@ -3,5 +3,7 @@
  * with an unknown outcome. It works over any {@link io.balsa.raft.port.RaftService}, in the same process or over a connection.
  *
  * <p>Begin with {@link io.balsa.raft.client.RaftClient}, then {@code Call}, which has the attempts of one request.
+ *
+ * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft.client;

@@ -19,5 +19,7 @@
  *
  * <p>"The paper" is "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and Ousterhout. "The thesis" is
  * Ongaro's "Consensus: Bridging Theory and Practice". A section without a name is one of the paper.
+ *
+ * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft.core;

@@ -27,5 +27,7 @@
  * </ul>
  *
  * <p>Which task runs on which thread is decided in {@link io.balsa.raft.threads}.
+ *
+ * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft.node;

@@ -5,5 +5,7 @@
  *
  * <p>Begin with {@link io.balsa.raft.port.LogStorage} and {@link io.balsa.raft.port.StateMachine}, then {@link
  * io.balsa.raft.port.Transport}. Clients use {@link io.balsa.raft.port.RaftService}.
+ *
+ * <p>Only the types of this package that the published Javadoc shows are API. Its other public types are <b>internal</b>.
  */
 package io.balsa.raft.port;

@@ -7,7 +7,6 @@ module io.balsa.raft {
     // Reads the names in certificates.
     requires java.naming;
     requires jdk.unsupported;
-    requires org.agrona;
     requires org.jctools.core;
     requires org.slf4j;
     // Of TLS. A module that uses TlsOptions requires it too.

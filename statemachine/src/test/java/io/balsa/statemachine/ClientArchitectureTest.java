@@ -29,7 +29,6 @@ class ClientArchitectureTest {
                     "io.balsa.raft.assembly..",
                     "io.balsa.statemachine.node..",
                     "net.openhft..",
-                    "org.agrona..",
                     "org.jctools.."));
 
     @ArchTest

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
-import org.agrona.collections.MutableLong;
 
 /**
  * Collects the driver's proposals, gives them to the core in batches, and sorts them into accepted and refused ones when the core has
@@ -31,7 +30,7 @@ final class ProposalBatcher {
     private final RaftCore core;
     private final AppendedProposals appendedProposals;
     private final ProposalDelay delay;
-    private final MutableLong lastRequestId;
+    private final RequestIds requestIds;
     /** The next batch. */
     private final List<Proposal> waiting = new ArrayList<>();
 
@@ -42,13 +41,11 @@ final class ProposalBatcher {
 
     private final TracedCommands traced = new TracedCommands();
 
-    /** @param lastRequestId counts all kinds of requests of the driver */
-    ProposalBatcher(
-            RaftCore core, AppendedProposals appendedProposals, ProposalDelay delay, MutableLong lastRequestId) {
+    ProposalBatcher(RaftCore core, AppendedProposals appendedProposals, ProposalDelay delay, RequestIds requestIds) {
         this.core = core;
         this.appendedProposals = appendedProposals;
         this.delay = delay;
-        this.lastRequestId = lastRequestId;
+        this.requestIds = requestIds;
     }
 
     /** Adds a proposal to the batch. */
@@ -115,8 +112,7 @@ final class ProposalBatcher {
         if (together.isEmpty()) {
             return;
         }
-        Proposed batch = new Proposed(lastRequestId.value + 1, together);
-        lastRequestId.value += together.size();
+        Proposed batch = new Proposed(requestIds.take(together.size()), together);
         proposed.addLast(batch);
         core.step(new Input.Propose(batch.firstRequestId(), EntryType.COMMAND, commands, isUpkeep));
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The jars that an application gets with {@code balsa-lock}. */
 class JarsIT {
-    private static final int MAX_JARS = 12;
+    private static final int MAX_JARS = 11;
     private static final long MAX_BYTES = 9_700_000;
 
     /** Only their own module uses them. */

@@ -7,10 +7,13 @@ import io.balsa.raft.node.RoleListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +28,13 @@ final class LeaderListeners implements RoleListener {
     private final NodeId self;
     private volatile boolean hasListeners;
     private final Executor executor;
-    // Guarded by this object's monitor. Only tasks of the executor use that lock.
+
+    // No lock: tasks that wait for a blocked listener would occupy all threads of the executor, which also completes
+    // futures.
+    private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<Thread> drainer = new AtomicReference<>();
+
+    // Used only by the thread that drains the updates.
     private final List<Consumer<? super Optional<NodeId>>> listeners = new ArrayList<>();
     private final List<LeadershipListener> leadershipListeners = new ArrayList<>();
     private final List<Consumer<? super Configuration>> memberListeners = new ArrayList<>();
@@ -83,23 +92,38 @@ final class LeaderListeners implements RoleListener {
     }
 
     private void register(Runnable registration) {
+        updates.add(registration);
         try {
-            executor.execute(() -> {
-                synchronized (this) {
-                    registration.run();
-                }
-            });
+            executor.execute(this::drain);
         } catch (RejectedExecutionException rejected) {
-            throw new IllegalStateException("node " + self + " is closed", rejected);
+            if (updates.remove(registration)) {
+                throw new IllegalStateException("node " + self + " is closed", rejected);
+            }
+        }
+    }
+
+    /** Runs the queued updates in order, or leaves them to the thread that does so already. */
+    private void drain() {
+        while (!updates.isEmpty() && drainer.compareAndSet(null, Thread.currentThread())) {
+            try {
+                for (Runnable update = updates.poll(); update != null; update = updates.poll()) {
+                    update.run();
+                }
+            } finally {
+                drainer.set(null);
+            }
         }
     }
 
     @Override
-    public synchronized void onRoleChange(Ready.RoleChange change) {
-        if (!hasEnded) {
-            term = change.term();
-            setLeader(change.leader());
-        }
+    public void onRoleChange(Ready.RoleChange change) {
+        updates.add(() -> {
+            if (!hasEnded) {
+                term = change.term();
+                setLeader(change.leader());
+            }
+        });
+        drain();
     }
 
     /** See {@link io.balsa.raft.hosted.HostedMachine#onTerm}. */
@@ -117,7 +141,8 @@ final class LeaderListeners implements RoleListener {
     /** The node has halted or was closed, and knows no leader from now on. */
     void end() {
         if (!later(this::endNow)) {
-            endNow();
+            updates.add(this::endNow);
+            drain();
         }
     }
 
@@ -125,7 +150,7 @@ final class LeaderListeners implements RoleListener {
     void close() {
         CountDownLatch told = new CountDownLatch(1);
         if (hasListeners
-                && !Thread.holdsLock(this)
+                && !Thread.currentThread().equals(drainer.get())
                 && later(() -> {
                     endNow();
                     told.countDown();
@@ -138,7 +163,7 @@ final class LeaderListeners implements RoleListener {
         }
     }
 
-    private synchronized void endNow() {
+    private void endNow() {
         hasEnded = true;
         setLeader(Optional.empty());
     }

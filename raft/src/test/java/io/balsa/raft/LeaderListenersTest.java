@@ -9,10 +9,14 @@ import io.balsa.raft.core.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A listener that fails does not affect the others. */
+/** A listener that fails does not affect the others, and one that blocks does not affect the executor. */
 class LeaderListenersTest {
     private static final NodeId SELF = NodeId.of("n1");
 
@@ -26,6 +30,32 @@ class LeaderListenersTest {
         listeners.add(heard::add);
         listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, 1, Optional.of(SELF)));
         assertThat(heard).containsExactly(Optional.empty(), Optional.of(SELF));
+    }
+
+    @Test
+    void aListenerThatBlocksOccupiesOnlyOneThread() throws Exception {
+        ExecutorService pool = Executors.newFixedThreadPool(2);
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        try {
+            LeaderListeners listeners = new LeaderListeners(SELF, pool);
+            CompletableFuture<Optional<NodeId>> leader = new CompletableFuture<>();
+            listeners.add(now -> {
+                entered.complete(null);
+                read.join();
+                now.ifPresent(id -> leader.complete(now));
+            });
+            entered.get(20, TimeUnit.SECONDS);
+            for (int term = 1; term <= 4; term++) {
+                listeners.termApplied(term, term);
+            }
+            pool.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, 4, Optional.of(SELF))));
+            pool.execute(() -> read.complete(null));
+            assertThat(leader.get(10, TimeUnit.SECONDS)).contains(SELF);
+        } finally {
+            read.complete(null);
+            pool.shutdown();
+        }
     }
 
     @Test

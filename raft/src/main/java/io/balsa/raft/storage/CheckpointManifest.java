@@ -91,7 +91,7 @@ record CheckpointManifest(List<Item> items, byte[] bytes) {
                         .array());
     }
 
-    static int checksumOf(FileChannel file, long size) throws IOException {
+    private static int checksumOf(FileChannel file, long size) throws IOException {
         CRC32C checksum = new CRC32C();
         update(checksum, file, 0, size);
         return (int) checksum.getValue();

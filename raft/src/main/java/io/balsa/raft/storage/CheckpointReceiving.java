@@ -10,15 +10,19 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives a checkpoint directly into the files that will be the store. Each file is verified and synced when it is complete, and received again
+ * Receives a checkpoint directly into the files that will be the store. Each file is checksummed and synced as it arrives, and received again
  * if it is corrupt. After a cut or a restart, the transfer continues behind the bytes that are there.
  */
 final class CheckpointReceiving implements SnapshotStorage.Receiving {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointReceiving.class);
+
+    /** The leader gets no response during a sync, and ends a transfer that is silent for too long. */
+    private static final long MAX_UNSYNCED_BYTES = 8 << 20;
 
     private final StoreDirectory directory;
     private final SnapshotDescription description;
@@ -36,6 +40,8 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     private long itemOffset;
     private long itemBytes;
     private FileChannel file;
+    private final CRC32C checksum = new CRC32C();
+    private long unsyncedBytes;
 
     /** @param onReceived called when the checkpoint is durable under its final name */
     CheckpointReceiving(StoreDirectory directory, SnapshotDescription description, Runnable onReceived)
@@ -102,22 +108,30 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
             file = PrivateFiles.open(
                     path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             itemBytes = file.size();
+            checksum.reset();
+            CheckpointManifest.update(checksum, file, 0, itemBytes);
         }
         if (itemBytes < listed.size()) {
             return false;
         }
-        if (itemBytes > listed.size() || CheckpointManifest.checksumOf(file, itemBytes) != listed.checksum()) {
+        if (itemBytes > listed.size() || (int) checksum.getValue() != listed.checksum()) {
             if (listed.size() == 0) {
                 throw new IOException(path + " should be empty");
             }
             LOG.warn("{} was received corrupt, and is fetched again", path);
             file.truncate(0);
+            checksum.reset();
             itemBytes = 0;
             return false;
         }
-        directory.syncer().force(file, path);
+        sync(path);
         closeFile();
         return true;
+    }
+
+    private void sync(Path path) throws IOException {
+        directory.syncer().force(file, path);
+        unsyncedBytes = 0;
     }
 
     @Override
@@ -154,9 +168,13 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
         long missing = manifest.items().get(item).size() - itemBytes;
         int length = (int) Math.min(data.length - from, missing);
         DurableFiles.writeFully(file, ByteBuffer.wrap(data, from, length), itemBytes);
+        checksum.update(data, from, length);
         itemBytes += length;
+        unsyncedBytes += length;
         if (length == missing) {
             skipCompleteItems();
+        } else if (unsyncedBytes >= MAX_UNSYNCED_BYTES) {
+            sync(pathOf(manifest.items().get(item)));
         }
         return length;
     }

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -120,6 +121,25 @@ class CheckpointTransferTest {
         try (CheckpointReceiving receiving = receive(source.description())) {
             assertThat(receiving.nextOffset()).isEqualTo(15_000);
             finish(receiving, 4096);
+        }
+    }
+
+    @Test
+    void aLargeFileIsSyncedAsItArrivesAndNotReadAgain(@TempDir Path other) throws IOException {
+        Files.write(other.resolve("large"), new byte[17 << 20]);
+        CheckpointManifest manifest = CheckpointManifest.of(other, () -> {});
+        source.close();
+        source = new CheckpointSource(other, manifest, manifest.describe(METADATA), wasSent -> {});
+        long size = source.description().sizeBytes();
+        try (CheckpointReceiving receiving = receive(source.description())) {
+            send(receiving, size - 1, 256 << 10);
+            assertThat(synced).filteredOn("large"::equals).hasSize(2);
+            // Only a second read of the file would notice this.
+            Files.write(
+                    directory.incoming(source.description()).resolve("files/large"), large, StandardOpenOption.WRITE);
+            receiving.store(source.read(size - 1, 1));
+            assertThat(receiving.nextOffset()).isEqualTo(size);
+            assertThat(synced).filteredOn("large"::equals).hasSize(3);
         }
     }
 

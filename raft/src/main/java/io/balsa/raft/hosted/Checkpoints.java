@@ -11,4 +11,7 @@ public interface Checkpoints {
      * @return the open checkpoint. The caller must cancel the future, or close its result
      */
     CompletableFuture<SnapshotStorage.Source> request();
+
+    /** Whether the snapshot that is being written checksums a checkpoint, which takes as long as reading the whole store. Never blocks. */
+    boolean isChecksumming();
 }

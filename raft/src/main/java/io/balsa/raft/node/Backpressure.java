@@ -96,7 +96,8 @@ final class Backpressure {
 
     /**
      * Whether the log is full by a margin, and a snapshot that will shorten it is on its way. Only work that finishes without further
-     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows.
+     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows. So does a leader
+     * that checksums a checkpoint, which may take minutes: the follower will need those entries anyway.
      */
     private boolean awaitsSnapshot(long marginBytes) {
         if (snapshotWriter.isEmpty()) {
@@ -105,6 +106,7 @@ final class Backpressure {
         SnapshotWriter writer = snapshotWriter.get();
         return excessBytes(writer.retention()) >= marginBytes
                 && !writer.hasFailed()
+                && !writer.isChecksumming()
                 && (writer.isBusy() || isApplying.getAsBoolean());
     }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
+import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
     private final Runnable closeStore;
+    private volatile boolean isChecksumming;
 
     // Guarded by this.
     private final List<CompletableFuture<Source>> requests = new ArrayList<>();
@@ -76,8 +78,26 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         return !requests.isEmpty();
     }
 
-    /** Takes over the checkpoint of the snapshot that is being written. */
-    synchronized void offer(Path files, CheckpointManifest manifest) {
+    @Override
+    public boolean isChecksumming() {
+        return isChecksumming;
+    }
+
+    /**
+     * Checksums and takes over the checkpoint of the snapshot that is being written.
+     *
+     * @param progress see {@link CheckpointManifest#of}
+     */
+    void offer(Path files, Flushable progress) throws IOException {
+        isChecksumming = true;
+        try {
+            add(files, CheckpointManifest.of(files, progress));
+        } finally {
+            isChecksumming = false;
+        }
+    }
+
+    private synchronized void add(Path files, CheckpointManifest manifest) {
         Checkpoint checkpoint = new Checkpoint(files, manifest, writing);
         checkpoints.add(checkpoint);
         for (CompletableFuture<Source> request : requests) {

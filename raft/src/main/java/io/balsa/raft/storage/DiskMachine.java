@@ -310,7 +310,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             }
             if (checkpoint != null) {
                 // An empty write fails once the node stops.
-                snapshots.offer(checkpoint, CheckpointManifest.of(checkpoint, () -> output.write(new byte[0], 0, 0)));
+                snapshots.offer(checkpoint, () -> output.write(new byte[0], 0, 0));
                 checkpoint = null;
             }
             output.write(CheckpointStorage.MARKER, 0, CheckpointStorage.MARKER.length);

@@ -107,7 +107,7 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- The peers. Balsa's versions of Netty and Protobuf hold for all of them. -->
+    <!-- The peers. Balsa's versions of Netty, Protobuf and Agrona hold for all of them. -->
     <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>

@@ -31,7 +31,11 @@
       <artifactId>netty-transport-classes-epoll</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Its queues that need no access to the JDK's internals. -->
+    <dependency>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <!-- Its queues that need no access to the JDK's internals, as those of Agrona do. -->
     <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core</artifactId>

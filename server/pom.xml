@@ -156,12 +156,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Released servers use it. -->
-    <dependency>
-      <groupId>org.agrona</groupId>
-      <artifactId>agrona</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Released programs use it. -->
     <dependency>
       <groupId>io.balsa</groupId>

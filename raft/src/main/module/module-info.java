@@ -7,6 +7,7 @@ module io.balsa.raft {
     // Reads the names in certificates.
     requires java.naming;
     requires jdk.unsupported;
+    requires org.agrona;
     requires org.jctools.core;
     requires org.slf4j;
     // Of TLS. A module that uses TlsOptions requires it too.
@@ -30,6 +31,13 @@ module io.balsa.raft {
     // The parts of a node, for Balsa's own modules.
     exports io.balsa.raft.network to
             io.balsa.cap,
+            io.balsa.statemachine;
+    exports io.balsa.raft.client.engine to
+            io.balsa.statemachine;
+    exports io.balsa.raft.heap to
+            io.balsa.lock,
+            io.balsa.statemachine;
+    exports io.balsa.raft.sessions to
             io.balsa.statemachine;
     exports io.balsa.raft.storage to
             io.balsa.statemachine;

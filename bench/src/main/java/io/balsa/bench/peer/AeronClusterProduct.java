@@ -49,7 +49,7 @@ final class AeronClusterProduct extends PeerProduct {
                 + " where cores are few, with its default back-off idle strategies, term lengths by default; fsync: file sync"
                 + " level 1 for archive, catalog and consensus module, memory: level 0, recordings in files without fsync."
                 + " Commands by an AeronCluster client over IPC ingress at the leader; a command is done when the leader's"
-                + " service is called. Nodes speak UDP.";
+                + " service is called. Nodes speak UDP. It runs on Balsa's Agrona.";
     }
 
     @Override

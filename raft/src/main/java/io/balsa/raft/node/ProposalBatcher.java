@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import org.agrona.collections.MutableLong;
 
 /**
  * Collects the driver's proposals, gives them to the core in batches, and sorts them into accepted and refused ones when the core has
@@ -30,7 +31,7 @@ final class ProposalBatcher {
     private final RaftCore core;
     private final AppendedProposals appendedProposals;
     private final ProposalDelay delay;
-    private final RequestIds requestIds;
+    private final MutableLong lastRequestId;
     /** The next batch. */
     private final List<Proposal> waiting = new ArrayList<>();
 
@@ -41,11 +42,13 @@ final class ProposalBatcher {
 
     private final TracedCommands traced = new TracedCommands();
 
-    ProposalBatcher(RaftCore core, AppendedProposals appendedProposals, ProposalDelay delay, RequestIds requestIds) {
+    /** @param lastRequestId counts all kinds of requests of the driver */
+    ProposalBatcher(
+            RaftCore core, AppendedProposals appendedProposals, ProposalDelay delay, MutableLong lastRequestId) {
         this.core = core;
         this.appendedProposals = appendedProposals;
         this.delay = delay;
-        this.requestIds = requestIds;
+        this.lastRequestId = lastRequestId;
     }
 
     /** Adds a proposal to the batch. */
@@ -112,7 +115,8 @@ final class ProposalBatcher {
         if (together.isEmpty()) {
             return;
         }
-        Proposed batch = new Proposed(requestIds.take(together.size()), together);
+        Proposed batch = new Proposed(lastRequestId.value + 1, together);
+        lastRequestId.value += together.size();
         proposed.addLast(batch);
         core.step(new Input.Propose(batch.firstRequestId(), EntryType.COMMAND, commands, isUpkeep));
     }

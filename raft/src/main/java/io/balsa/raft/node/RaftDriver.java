@@ -18,7 +18,6 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.MutableLong;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 
 /**
@@ -111,8 +112,8 @@ final class RaftDriver implements Task {
     private final PromiseRecord promise;
     private final DiskWatch disk;
 
-    private final Map<Long, Request> handedOver = new HashMap<>();
-    private final RequestIds requestIds = new RequestIds(CLOCK_REQUEST);
+    private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
+    private final MutableLong lastRequestId = new MutableLong(CLOCK_REQUEST);
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
     private long clockEntryNanos;
@@ -183,8 +184,8 @@ final class RaftDriver implements Task {
         this.disk = new DiskWatch(options.electionTimeout().toNanos() * DISK_TIMEOUTS);
         this.observed = observe();
         this.proposals =
-                new ProposalBatcher(core, parts.appendedProposals(), new ProposalDelay(GATHERING_NANOS), requestIds);
-        this.reads = new ReadBatcher(core, applier, requestIds, clock.nanoTime());
+                new ProposalBatcher(core, parts.appendedProposals(), new ProposalDelay(GATHERING_NANOS), lastRequestId);
+        this.reads = new ReadBatcher(core, applier, lastRequestId, clock.nanoTime());
         this.clockEntryNanos = clock.nanoTime() - CLOCK_ENTRY_NANOS;
         this.addressesNanos = clock.nanoTime();
     }
@@ -415,7 +416,7 @@ final class RaftDriver implements Task {
                 continue;
             }
             proposals.propose(now);
-            long requestId = requestIds.take(1);
+            long requestId = ++lastRequestId.value;
             handedOver.put(requestId, request);
             core.step(administration.input(requestId));
         }

@@ -5,12 +5,12 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.port.ClientResponse;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.MutableLong;
 
 /**
  * Asks the core for the index that linearizable reads need. The reads of one turn of the driver share one question, since one
@@ -21,9 +21,9 @@ final class ReadBatcher {
 
     private final RaftCore core;
     private final Applier applier;
-    private final RequestIds requestIds;
+    private final MutableLong lastRequestId;
     /** Batches of reads, by the request id of their question. */
-    private final Map<Long, List<ReadRequest>> handedOver = new HashMap<>();
+    private final Long2ObjectHashMap<List<ReadRequest>> handedOver = new Long2ObjectHashMap<>();
     /** The next batch. */
     private List<ReadRequest> waiting = new ArrayList<>();
     /** The next batch of reads that need only the leader's lease. */
@@ -33,11 +33,12 @@ final class ReadBatcher {
 
     /**
      * @param applier serves confirmed reads
+     * @param lastRequestId counts all kinds of requests of the driver
      */
-    ReadBatcher(RaftCore core, Applier applier, RequestIds requestIds, long nowNanos) {
+    ReadBatcher(RaftCore core, Applier applier, MutableLong lastRequestId, long nowNanos) {
         this.core = core;
         this.applier = applier;
-        this.requestIds = requestIds;
+        this.lastRequestId = lastRequestId;
         this.sweptNanos = nowNanos;
     }
 
@@ -67,9 +68,8 @@ final class ReadBatcher {
     }
 
     private long handOver(List<ReadRequest> together) {
-        long requestId = requestIds.take(1);
-        handedOver.put(requestId, together);
-        return requestId;
+        handedOver.put(++lastRequestId.value, together);
+        return lastRequestId.value;
     }
 
     /** The core has named the index that a batch needs. */

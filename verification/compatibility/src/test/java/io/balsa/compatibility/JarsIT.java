@@ -16,11 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The jars that an application gets with {@code balsa-lock}. */
 class JarsIT {
-    private static final int MAX_JARS = 11;
-    private static final long MAX_BYTES = 9_700_000;
+    private static final int MAX_JARS = 12;
+    private static final long MAX_BYTES = 9_900_000;
 
     /** Only their own module uses them. */
     private static final Set<String> INTERNAL_PACKAGES = Set.of(
+            "io.balsa.raft.hosted",
             "io.balsa.statemachine.client",
             "io.balsa.statemachine.client.engine",
             "io.balsa.statemachine.client.features",
@@ -52,7 +53,9 @@ class JarsIT {
                 module.exports().forEach(exported -> hidden.remove(exported.source()));
                 assertThat(hidden)
                         .as("packages that %s exports to no other module", module.name())
-                        .isEqualTo(module.name().equals("io.balsa.statemachine") ? INTERNAL_PACKAGES : Set.of());
+                        .containsExactlyInAnyOrderElementsOf(INTERNAL_PACKAGES.stream()
+                                .filter(name -> name.startsWith(module.name() + "."))
+                                .toList());
             }
         }
         assertThat(names)

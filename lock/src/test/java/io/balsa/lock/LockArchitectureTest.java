@@ -77,7 +77,8 @@ class LockArchitectureTest {
                                 "io.balsa.lock",
                                 "io.balsa.lock.backend..",
                                 "io.balsa.statemachine.session..",
-                                "io.balsa.raft.client.."))
+                                "io.balsa.raft.client..",
+                                "io.balsa.raft.heap"))
                 .toArray(String[]::new);
         return classes()
                 .that()

@@ -44,6 +44,7 @@ class ArchitectureTest {
     private static final String NETWORK = ROOT + ".network";
     private static final String MEMORY = ROOT + ".memory";
     private static final String ASSEMBLY = ROOT + ".assembly";
+    private static final String HEAP = ROOT + ".heap";
     private static final String TLS = ROOT + ".tls";
     private static final String PROTO = ROOT + ".proto";
 
@@ -103,7 +104,10 @@ class ArchitectureTest {
     static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, THREADS, HOSTED);
 
     @ArchTest
-    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, CLIENT);
+    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEAP, CLIENT);
+
+    @ArchTest
+    static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(ROOT + ".sessions", CORE, ROOT + ".sessions");
 
     /** They only call what has the same name in {@code port}, {@code storage} or {@code network}. */
     private static final DescribedPredicate<JavaClass> OPENS_FOR_APPLICATIONS = describe(
@@ -121,7 +125,8 @@ class ArchitectureTest {
     static final ArchRule STORAGE_KNOWS_NO_NETWORK = ours(STORAGE, CORE, PORT, HOSTED, ADAPTER, STORAGE);
 
     @ArchTest
-    static final ArchRule NETWORK_KNOWS_NO_NODE = ours(NETWORK, CORE, PORT, ADAPTER, STORAGE, PROTO, TLS, NETWORK);
+    static final ArchRule NETWORK_KNOWS_NO_NODE =
+            ours(NETWORK, CORE, PORT, ADAPTER, STORAGE, PROTO, TLS, HEAP, NETWORK);
 
     @ArchTest
     static final ArchRule MEMORY_KNOWS_NO_NETWORK = ours(MEMORY, CORE, PORT, STORAGE, MEMORY);
@@ -178,7 +183,8 @@ class ArchitectureTest {
     static final ArchRule NO_CIRCLES = slices().assignedFrom(new SliceAssignment() {
                 @Override
                 public SliceIdentifier getIdentifierOf(JavaClass type) {
-                    String name = type.getPackageName();
+                    // The engine is the inside of RaftClient.
+                    String name = type.getPackageName().replace(CLIENT + ".engine", CLIENT);
                     if (!name.startsWith(ROOT + ".")) {
                         return SliceIdentifier.ignore();
                     }

@@ -1,19 +1,25 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.raft.sessions.DuplicateTable;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.access.Demands;
 import io.balsa.statemachine.access.UserRights;
 import io.balsa.statemachine.operation.OperationTraits;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.ReleaseLock;
 import io.balsa.statemachine.proto.Result;
+import io.balsa.statemachine.proto.UseFormat;
 import java.util.Optional;
 
-/** Executes each command of each session exactly once. */
+/** Executes each command of each session exactly once, and in the order that the session gives them. */
 final class CommandExecutor {
+    /** Stands for a missing {@code Command.after}. */
+    static final long UNORDERED = -1;
+
     /** The result of a command that is refused because too many results are stored. One array serves all of them. */
     private static final byte[] NO_ROOM = Results.refused(
                     Refused.limit("the results that clients did not acknowledge have too many bytes"))
@@ -37,7 +43,7 @@ final class CommandExecutor {
     byte[] execute(byte[] payload) {
         if (plain.read(payload)) {
             LiveSession session = state.sessions().find(plain.session());
-            if (session != null && isUnobstructed(payload, session)) {
+            if (session != null && session.passes(plain.sessionCheck()) && isUnobstructed(payload, session)) {
                 return executePlain(payload, session);
             }
         }
@@ -71,7 +77,7 @@ final class CommandExecutor {
     private byte[] executePlain(byte[] payload, LiveSession session) {
         state.useFormat(plain.version());
         try {
-            byte[] known = begin(session, plain.sequence(), plain.acknowledged());
+            byte[] known = begin(session, plain.sequence(), plain.acknowledged(), plain.after());
             if (known != null) {
                 return known;
             }
@@ -79,7 +85,7 @@ final class CommandExecutor {
             return Results.refused(refused).toByteArray();
         }
         byte[] bytes = !plain.isRelease() && hasNoRoom(session.results()) ? NO_ROOM : runPlain(payload, session);
-        session.results().remember(plain.sequence(), bytes);
+        remember(session, plain.sequence(), plain.after(), bytes);
         return bytes;
     }
 
@@ -114,7 +120,10 @@ final class CommandExecutor {
             LiveSession session = open(command, payload);
             boolean isNew = session.id() == state.clock().index();
             if (!isNew || !command.hasInNewSession()) {
-                return Results.opened(session, isPipelined() ? limits.of(StateLimit.PIPELINED_SESSION_RESULTS) : 0)
+                return Results.opened(
+                                session,
+                                isPipelined() ? limits.of(StateLimit.PIPELINED_SESSION_RESULTS) : 0,
+                                state.generation())
                         .toByteArray();
             }
             byte[] result = executeOnce(command, payload, session);
@@ -181,6 +190,9 @@ final class CommandExecutor {
         if (session == null) {
             throw Refused.sessionExpired();
         }
+        if (state.isOrdered() && !session.passes(command.getSessionCheck())) {
+            throw Refused.sessionOfAnotherClient();
+        }
         takeOver(command, session);
         return session;
     }
@@ -197,17 +209,42 @@ final class CommandExecutor {
     }
 
     private byte[] executeOnce(Command command, byte[] payload, LiveSession session) throws Refused {
-        byte[] known = begin(session, command.getSequence(), command.getAcknowledged());
+        long after = command.hasAfter() && command.getAfter() >= 0 ? command.getAfter() : UNORDERED;
+        byte[] known = begin(session, command.getSequence(), command.getAcknowledged(), after);
         if (known != null) {
             return known;
         }
         boolean refused = !hasSmallResult(command) && hasNoRoom(session.results());
         // A refusal is stored under the number too, so that a later copy of the command is not executed.
-        byte[] bytes = refused ? NO_ROOM : run(command, payload, session).toByteArray();
+        byte[] bytes =
+                refused ? NO_ROOM : runInTurn(command, payload, session, after).toByteArray();
         if (command.getOperationCase() != Command.OperationCase.CLOSE_SESSION) {
-            session.results().remember(command.getSequence(), bytes);
+            remember(session, command.getSequence(), after, bytes);
         }
         return bytes;
+    }
+
+    /** A command that waits for a prepared transaction must keep its number, or later ones would overtake it. */
+    private Result runInTurn(Command command, byte[] payload, LiveSession session, long after) throws Refused {
+        Result result = run(command, payload, session);
+        if (isOrdered(after)
+                && result.getError().getCode() == Error.Code.LOCKED
+                && !command.hasPreparePart()
+                && !command.hasCommitParts()) {
+            throw Refused.blocked(result.getError());
+        }
+        return result;
+    }
+
+    private void remember(LiveSession session, long sequence, long after, byte[] result) {
+        session.results().remember(sequence, result);
+        if (isOrdered(after)) {
+            session.results().advanceOrder(sequence);
+        }
+    }
+
+    private boolean isOrdered(long after) {
+        return after != UNORDERED && state.isOrdered();
     }
 
     /**
@@ -215,7 +252,7 @@ final class CommandExecutor {
      *
      * @return the stored result if the command is a duplicate; null if it is to be executed
      */
-    private byte[] begin(LiveSession session, long sequence, long acknowledged) throws Refused {
+    private byte[] begin(LiveSession session, long sequence, long acknowledged, long after) throws Refused {
         // Also a refused command shows that its client is alive.
         state.sessions().keepAlive(session);
         if (sequence <= 0) {
@@ -230,6 +267,9 @@ final class CommandExecutor {
             throw Refused.alreadyAcknowledged();
         }
         byte[] known = results.resultOf(sequence);
+        if (known == null && isOrdered(after) && !results.isInOrder(sequence, after)) {
+            throw Refused.outOfOrder();
+        }
         if (known == null
                 && results.isFull(
                         limits.of(isPipelined() ? StateLimit.PIPELINED_SESSION_RESULTS : StateLimit.SESSION_RESULTS))) {
@@ -276,7 +316,7 @@ final class CommandExecutor {
             return switch (command.getOperationCase()) {
                 case KEEP_ALIVE -> Results.DONE;
                 case CLOSE_SESSION -> close(session);
-                case ACQUIRE_LOCK -> state.locks().acquire(session, command.getAcquireLock());
+                case ACQUIRE_LOCK -> acquire(session, command.getAcquireLock());
                 case RENEW_LOCK -> state.locks().renew(session, command.getRenewLock());
                 case RELEASE_LOCK -> release(session, command.getReleaseLock());
                 case CANCEL_ACQUIRE -> state.locks().cancel(session, command.getCancelAcquire());
@@ -298,7 +338,7 @@ final class CommandExecutor {
                 case SETTLE_TRANSACTION -> state.groupTransactions().settle(command);
                 case FORGET_TRANSACTIONS -> state.groupTransactions().forget(command);
                 case IDENTIFY_GROUP -> state.groupTransactions().identify(command.getIdentifyGroup());
-                case USE_FORMAT -> Results.DONE;
+                case USE_FORMAT -> identify(command.getUseFormat());
                 case OPEN_SESSION, OPERATION_NOT_SET -> throw Refused.invalid("a command without an operation");
             };
         } catch (Refused refused) {
@@ -307,12 +347,30 @@ final class CommandExecutor {
         }
     }
 
+    private Result acquire(LiveSession session, AcquireLock command) throws Refused {
+        long unique = command.getUniqueHolder();
+        if (unique == 0 || !state.isOrdered()) {
+            return state.locks().acquire(session, command);
+        }
+        return state
+                .locks()
+                .acquire(session, command.toBuilder().setHolder(unique).build())
+                .toBuilder()
+                .setHolder(unique)
+                .build();
+    }
+
     private Result release(LiveSession session, ReleaseLock command) throws Refused {
         Result result = state.locks().release(session, command);
         if (command.getEndsSession() && result.hasLockReleased()) {
             state.sessions().endSoon(session);
         }
         return result;
+    }
+
+    private Result identify(UseFormat command) {
+        state.identify(command.getGeneration());
+        return Results.DONE;
     }
 
     private Result close(LiveSession session) {

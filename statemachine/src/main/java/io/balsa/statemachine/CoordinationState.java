@@ -19,6 +19,8 @@ final class CoordinationState {
     /** See {@link #usedFormat}. */
     private int usedFormat;
 
+    private long generation;
+
     CoordinationState(StateMachineLimits limits, ReplicatedClock clock, EventHistory history, ParkedReads parkedReads) {
         this.clock = clock;
         this.history = history;
@@ -56,6 +58,23 @@ final class CoordinationState {
     /** The newest format of all commands so far; 0 while every released version knows them all. */
     int usedFormat() {
         return usedFormat;
+    }
+
+    /** Whether the order of commands and the identity of their sessions are checked. Older servers don't, and all must decide alike. */
+    boolean isOrdered() {
+        return usedFormat >= FormatVersions.WITH_ORDER;
+    }
+
+    /** Tells this cluster from others that have used the same indexes; 0 until it {@linkplain #isOrdered is ordered}. */
+    long generation() {
+        return generation;
+    }
+
+    /** Sets the generation, unless there is one. */
+    void identify(long newGeneration) {
+        if (generation == 0 && isOrdered()) {
+            generation = newGeneration;
+        }
     }
 
     /** Estimates the heap of the state. */

@@ -185,8 +185,13 @@ public final class FormerState {
 
     private static SnapshotRecord headAt(long index, SnapshotHead former) {
         // The history of services begins after the index, so each watch of services reads the list again.
+        // No two generations begin at the same index, so it identifies this one.
+        long generation = former.getUsedFormat() >= FormatVersions.WITH_ORDER ? index : 0;
         return SnapshotRecord.newBuilder()
-                .setHead(former.toBuilder().setIndex(index).setHistoryDroppedThrough(index))
+                .setHead(former.toBuilder()
+                        .setIndex(index)
+                        .setHistoryDroppedThrough(index)
+                        .setGeneration(generation))
                 .build();
     }
 

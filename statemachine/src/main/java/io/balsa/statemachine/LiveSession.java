@@ -1,6 +1,9 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
+import io.balsa.raft.sessions.ByteBudget;
+import io.balsa.raft.sessions.DuplicateTable;
+import io.balsa.statemachine.operation.SessionCheck;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,6 +22,7 @@ final class LiveSession extends Expiring {
     private long ttlMillis;
 
     private final ByteString nonce;
+    private final int check;
     private final String clientName;
     private String owner;
     private final DuplicateTable results;
@@ -42,6 +46,7 @@ final class LiveSession extends Expiring {
         super(Kind.SESSION, id);
         this.ttlMillis = ttlMillis;
         this.nonce = nonce;
+        this.check = SessionCheck.of(nonce);
         this.clientName = clientName;
         this.owner = owner;
         results = new DuplicateTable(resultBudget);
@@ -76,6 +81,11 @@ final class LiveSession extends Expiring {
     /** The nonce of the client, and the owner that opened the session. */
     ByteString nonce() {
         return nonce;
+    }
+
+    /** Whether a command with this {@link SessionCheck} is meant for this session. */
+    boolean passes(int sessionCheck) {
+        return sessionCheck == 0 || sessionCheck == check;
     }
 
     String clientName() {

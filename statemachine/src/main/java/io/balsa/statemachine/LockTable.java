@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
 import io.balsa.raft.core.Invariant;
+import io.balsa.raft.sessions.ByteBudget;
 import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.CancelAcquire;
 import io.balsa.statemachine.proto.LockMode;

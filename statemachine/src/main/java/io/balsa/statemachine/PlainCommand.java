@@ -14,7 +14,7 @@ import java.util.Arrays;
  * Reads the most frequent commands in place, without building a {@link Command}: a put without a lifetime, and the acquisition and release of
  * an exclusive lock.
  *
- * <p>It accepts only bytes that Protobuf certainly parses to the same values, and only fields of the first format. It declines everything
+ * <p>It accepts only bytes that Protobuf certainly parses to the same values, and only the fields that clients send with these. It declines everything
  * else, such as an unknown field, a second operation, a padded varint or invalid UTF-8, and the general parser decides.
  *
  * <p>One instance serves all commands of a state machine. It keeps offsets and not the bytes, so its methods take the array that was read.
@@ -25,6 +25,8 @@ final class PlainCommand {
     private static final int SESSION = Command.SESSION_FIELD_NUMBER << 3;
     private static final int SEQUENCE = Command.SEQUENCE_FIELD_NUMBER << 3;
     private static final int ACKNOWLEDGED = Command.ACKNOWLEDGED_FIELD_NUMBER << 3;
+    private static final int AFTER = Command.AFTER_FIELD_NUMBER << 3;
+    private static final int SESSION_CHECK = Command.SESSION_CHECK_FIELD_NUMBER << 3;
     private static final int USER = Command.USER_FIELD_NUMBER << 3 | BYTES;
     private static final int PUT = Command.PUT_FIELD_NUMBER << 3 | BYTES;
     private static final int ACQUIRE = Command.ACQUIRE_LOCK_FIELD_NUMBER << 3 | BYTES;
@@ -48,6 +50,8 @@ final class PlainCommand {
     private long session;
     private long sequence;
     private long acknowledged;
+    private long after;
+    private int sessionCheck;
     private int userOffset;
     private int userLength;
     private int operationTag;
@@ -66,6 +70,8 @@ final class PlainCommand {
         session = 0;
         sequence = 0;
         acknowledged = 0;
+        after = CommandExecutor.UNORDERED;
+        sessionCheck = 0;
         userLength = 0;
         operationTag = 0;
         while (position < bytes.length) {
@@ -80,6 +86,8 @@ final class PlainCommand {
                 case SESSION -> session = number;
                 case SEQUENCE -> sequence = number;
                 case ACKNOWLEDGED -> acknowledged = number;
+                case AFTER -> after = number;
+                case SESSION_CHECK -> sessionCheck = (int) number;
                 case USER -> {
                     userOffset = position;
                     userLength = (int) number;
@@ -179,6 +187,14 @@ final class PlainCommand {
 
     long acknowledged() {
         return acknowledged;
+    }
+
+    long after() {
+        return after;
+    }
+
+    int sessionCheck() {
+        return sessionCheck;
     }
 
     boolean hasUser() {

@@ -71,6 +71,17 @@ final class QueryExecutor {
 
     /** The answer, or empty if the query must wait. The answer to an invalid query is an error. */
     Optional<Answer> answer(Query query) {
+        long generation = state.generation();
+        if (query.getGeneration() == generation) {
+            return answerInGeneration(query);
+        }
+        Optional<Answer> answer = query.getGeneration() == 0 || query.getMayBeOld()
+                ? answerInGeneration(query)
+                : Optional.of(refused(Refused.otherGeneration()));
+        return answer.map(known -> known.toBuilder().setGeneration(generation).build());
+    }
+
+    private Optional<Answer> answerInGeneration(Query query) {
         try {
             if (lockedReads.mustWait(query)) {
                 return Optional.empty();

@@ -1,5 +1,6 @@
 package io.balsa.statemachine;
 
+import io.balsa.statemachine.operation.SessionCheck;
 import io.balsa.statemachine.proto.Error;
 
 /**
@@ -30,6 +31,24 @@ final class Refused extends Exception {
 
     static Refused sessionExpired() {
         return new Refused(Error.Code.SESSION_EXPIRED, "no such session: it expired or was closed");
+    }
+
+    static Refused sessionOfAnotherClient() {
+        return new Refused(Error.Code.SESSION_EXPIRED, SessionCheck.OF_ANOTHER_CLIENT);
+    }
+
+    static Refused outOfOrder() {
+        return new Refused(Error.Code.OUT_OF_ORDER, "it is not its turn");
+    }
+
+    /** A rejection by a prepared transaction, for a command that keeps its place in the order. */
+    static Refused blocked(Error locked) {
+        return new Refused(Error.Code.BLOCKED, locked.getMessage());
+    }
+
+    /** Only for queries. */
+    static Refused otherGeneration() {
+        return new Refused(Error.Code.OTHER_GENERATION, "the cluster was set up again or restored");
     }
 
     static Refused alreadyAcknowledged() {

@@ -45,10 +45,12 @@ final class Results {
     }
 
     /** @param maxResults 0 for the limit that all versions have */
-    static Result opened(LiveSession session, long maxResults) {
+    static Result opened(LiveSession session, long maxResults, long generation) {
         return Result.newBuilder()
-                .setSessionOpened(
-                        SessionOpened.newBuilder().setSession(session.id()).setMaxResults((int) maxResults))
+                .setSessionOpened(SessionOpened.newBuilder()
+                        .setSession(session.id())
+                        .setMaxResults((int) maxResults)
+                        .setGeneration(generation))
                 .build();
     }
 

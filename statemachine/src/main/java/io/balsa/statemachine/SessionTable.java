@@ -3,6 +3,7 @@ package io.balsa.statemachine;
 import com.google.protobuf.ByteString;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.sessions.ByteBudget;
 import io.balsa.statemachine.proto.OpenSession;
 import java.util.Collection;
 import java.util.List;

@@ -23,7 +23,7 @@ import java.util.zip.CheckedOutputStream;
  *
  * <pre>
  * magic    8 bytes  "BalsaSM" and a newline
- * version  4 bytes  big-endian, 1 to 5: the oldest format that has everything in the records
+ * version  4 bytes  big-endian, 1 to 7: the oldest format that has everything in the records
  * records           each: length as 4 bytes big-endian, then a SnapshotRecord; the last one is a SnapshotEnd
  * checksum 4 bytes  big-endian, CRC32C of all bytes before
  * </pre>

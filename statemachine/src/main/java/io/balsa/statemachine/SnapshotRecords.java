@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.statemachine.proto.SnapshotArrival;
 import io.balsa.statemachine.proto.SnapshotBarrier;
 import io.balsa.statemachine.proto.SnapshotCounter;
@@ -11,7 +12,6 @@ import io.balsa.statemachine.proto.SnapshotRecord;
 import io.balsa.statemachine.proto.SnapshotResult;
 import io.balsa.statemachine.proto.SnapshotSession;
 import java.util.List;
-import java.util.Map;
 
 /** Makes the snapshot records of the state's objects, except for locks ({@link LockRecords}). A record shares values and results with the state. */
 final class SnapshotRecords {
@@ -63,12 +63,16 @@ final class SnapshotRecords {
                 .setClientName(session.clientName())
                 .setOwner(session.owner())
                 .setAcknowledged(session.results().acknowledged())
+                .setLastOrdered(session.results().lastOrdered())
                 .setUndoneThrough(session.undoneThrough());
-        for (Map.Entry<Long, ByteString> result : session.results().entries()) {
-            // Results are never modified, so they are shared. Copying them would delay the next commands.
-            copy.addResults(
-                    SnapshotResult.newBuilder().setSequence(result.getKey()).setResult(result.getValue()));
-        }
+        // Shared, since copying them would delay the next commands.
+        session.results().forEach((sequence, pieces) -> {
+            ByteString result = ByteString.EMPTY;
+            for (byte[] piece : pieces) {
+                result = result.concat(UnsafeByteOperations.unsafeWrap(piece));
+            }
+            copy.addResults(SnapshotResult.newBuilder().setSequence(sequence).setResult(result));
+        });
         return SnapshotRecord.newBuilder().setSession(copy).build();
     }
 

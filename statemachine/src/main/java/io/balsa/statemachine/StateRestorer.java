@@ -60,6 +60,7 @@ final class StateRestorer {
                 new EventHistory(limits, head.getHistoryDroppedThrough()),
                 parkedReads);
         state.useFormat(head.getUsedFormat());
+        state.identify(head.getGeneration());
     }
 
     private void add(SnapshotSession record) {
@@ -73,6 +74,7 @@ final class StateRestorer {
                         record.getOwner());
         session.undoThrough(record.getUndoneThrough());
         session.results().acknowledge(record.getAcknowledged());
+        session.results().advanceOrder(record.getLastOrdered());
         for (SnapshotResult result : record.getResultsList()) {
             session.results().remember(result.getSequence(), result.getResult().toByteArray());
         }

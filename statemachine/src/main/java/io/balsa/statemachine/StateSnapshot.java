@@ -34,6 +34,7 @@ final class StateSnapshot implements StateMachine.Snapshot {
                 .setClockMillis(state.clock().millis())
                 .setHistoryDroppedThrough(state.history().droppedThrough())
                 .setUsedFormat(state.usedFormat())
+                .setGeneration(state.generation())
                 .build();
         minFormat = minFormatOf(state);
         sessions = state.sessions().cut();
@@ -59,6 +60,9 @@ final class StateSnapshot implements StateMachine.Snapshot {
     }
 
     private static int minFormatOf(CoordinationState state) {
+        if (state.usedFormat() >= FormatVersions.WITH_ORDER) {
+            return FormatVersions.SNAPSHOT_WITH_ORDER;
+        }
         if (state.usedFormat() >= FormatVersions.EIGHTH) {
             return FormatVersions.SNAPSHOT_OF_EIGHTH;
         }

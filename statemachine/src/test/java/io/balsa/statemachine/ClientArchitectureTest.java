@@ -1,14 +1,20 @@
 package io.balsa.statemachine;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An application that only opens sessions needs neither the storage of a server nor its libraries. The rule follows all
@@ -29,6 +35,7 @@ class ClientArchitectureTest {
                     "io.balsa.raft.assembly..",
                     "io.balsa.statemachine.node..",
                     "net.openhft..",
+                    "org.agrona..",
                     "org.jctools.."));
 
     @ArchTest
@@ -47,12 +54,16 @@ class ClientArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("..client.features", "..client.parked");
 
-    /** The loop owns the state of a client. */
+    /** The loop owns the state of a client. ArchUnit does not see synchronized blocks, so this reads the sources. */
     @ArchTest
-    static final ArchRule NO_METHOD_IS_SYNCHRONIZED = noMethods()
-            .that()
-            .areDeclaredInClassesThat()
-            .resideInAPackage("io.balsa.statemachine.client..")
-            .should()
-            .haveModifier(JavaModifier.SYNCHRONIZED);
+    static void nothingIsSynchronized(JavaClasses unused) throws IOException {
+        for (String sources : List.of(
+                "src/main/java/io/balsa/statemachine/client", "../raft/src/main/java/io/balsa/raft/client/engine")) {
+            try (Stream<Path> files = Files.walk(Path.of(sources))) {
+                assertThat(files.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(file -> assertThat(file)
+                        .content(StandardCharsets.UTF_8)
+                        .doesNotContain("synchronized"));
+            }
+        }
+    }
 }

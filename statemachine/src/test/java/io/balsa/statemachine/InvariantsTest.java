@@ -2,7 +2,6 @@ package io.balsa.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.LockMode;
@@ -148,15 +147,15 @@ class InvariantsTest {
 
     private void resultsAreCounted() {
         SessionTable sessions = replica.machine().state().sessions();
-        long bytes = 0;
+        long[] bytes = {0};
         for (LiveSession session : sessions.all()) {
             assertThat((long) session.results().size()).isLessThanOrEqualTo(limits.of(StateLimit.SESSION_RESULTS));
-            for (Map.Entry<Long, ByteString> result : session.results().entries()) {
-                assertThat(result.getKey()).isGreaterThan(session.results().acknowledged());
-                bytes += result.getValue().size();
-            }
+            session.results().forEach((sequence, pieces) -> {
+                assertThat(sequence).isGreaterThan(session.results().acknowledged());
+                pieces.forEach(piece -> bytes[0] += piece.length);
+            });
         }
-        assertThat(sessions.resultBudget().usedBytes()).isEqualTo(bytes);
+        assertThat(sessions.resultBudget().usedBytes()).isEqualTo(bytes[0]);
     }
 
     private void tokensGrow() {

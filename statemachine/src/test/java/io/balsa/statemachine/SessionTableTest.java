@@ -6,6 +6,7 @@ import static io.balsa.statemachine.TestResults.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.balsa.raft.sessions.DuplicateTable;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.CompareAndSet;
 import io.balsa.statemachine.proto.Error;

@@ -35,6 +35,7 @@ class StateMachineArchitectureTest {
                             ROOT + ".operation",
                             "io.balsa.raft.core",
                             "io.balsa.raft.port",
+                            "io.balsa.raft.sessions",
                             "com.google.protobuf..",
                             "java.lang",
                             "java.lang.invoke",

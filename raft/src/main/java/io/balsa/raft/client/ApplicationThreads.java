@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.DaemonThreads;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ public final class ApplicationThreads implements Executor {
         this.few = few;
         lookNanos = few == 1 ? LOOK_AT_ONE_NANOS : LOOK_NANOS;
         pool = new Pool(name);
+        FullHeap.prepare();
     }
 
     /** The threads of all parts that have none of their own. */
@@ -63,7 +65,14 @@ public final class ApplicationThreads implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        pool.execute(task);
+        try {
+            pool.execute(task);
+        } catch (OutOfMemoryError full) {
+            // The pool may have queued the task before it failed to start a thread.
+            pool.remove(task);
+            FullHeap.outlast(full);
+            pool.execute(task);
+        }
         watch();
     }
 
@@ -122,8 +131,14 @@ public final class ApplicationThreads implements Executor {
 
         @Override
         protected void beforeExecute(Thread thread, Runnable task) {
-            synchronized (looks) {
-                looks.put(thread, 0);
+            try {
+                synchronized (looks) {
+                    looks.put(thread, 0);
+                }
+            } catch (OutOfMemoryError full) {
+                // The pool would drop the task.
+                FullHeap.outlast(full);
+                beforeExecute(thread, task);
             }
         }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.TaskLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -144,7 +145,7 @@ public final class BatchingExecutor implements Executor {
             tasks.remove().run();
         } catch (RuntimeException | Error failure) {
             // The next tasks have other sources.
-            LOG.error("a task for {} has failed", target, failure);
+            FullHeap.log(LOG, "a task for {} has failed", target, failure);
         }
     }
 

@@ -1,5 +1,13 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.client.engine.AdminCall;
+import io.balsa.raft.client.engine.AwaitCall;
+import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.client.engine.Endpoints;
+import io.balsa.raft.client.engine.PartCall;
+import io.balsa.raft.client.engine.ProposeCall;
+import io.balsa.raft.client.engine.ReadCall;
+import io.balsa.raft.client.engine.StatusCall;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Backoff;
@@ -9,9 +17,6 @@ import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,10 +27,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -41,30 +43,21 @@ import java.util.function.UnaryOperator;
  * <p>Write the addresses as the servers write their own. Otherwise a hint leads to a second connection to the same server.
  */
 public final class RaftClient implements AutoCloseable {
-    private final Endpoints endpoints;
-    private final Timer timer;
-    private final Executor executor;
-    private final CallTimeouts timeouts;
-    private final long attemptNanos;
-    private final CallContext context;
-    private final LeaderRoute route;
-    private final LeaderWatch leaderWatch;
-    private final CallTracing tracing;
-    /** Null if each command is sent at once. */
-    private final CommandRuns runs;
+    static {
+        Dispatcher.grant(new Dispatcher.Access() {
+            @Override
+            public Dispatcher dispatcherOf(RaftClient client) {
+                return client.dispatcher;
+            }
 
-    private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
-    private final Map<CallRoom.Kind, CallRoom> rooms = new EnumMap<>(CallRoom.Kind.class);
-    /**
-     * Ended calls with a request that a server has not answered. Without a limit they could pile up at a server that hangs. They
-     * take no room from the calls under way, which have moved to another server.
-     */
-    private final Map<CallRoom.Kind, CallRoom> leftRequests = new EnumMap<>(CallRoom.Kind.class);
+            @Override
+            public void setReason(RequestException failure, String reason) {
+                failure.because(reason);
+            }
+        });
+    }
 
-    private final AtomicLong lastNumber = new AtomicLong();
-    private volatile boolean closed;
-    /** Why calls fail after {@link #close(String)}. Written before {@link #closed}. */
-    private volatile String whyClosed = "";
+    private final Dispatcher dispatcher;
 
     private RaftClient(Builder builder) {
         Set<String> known = new LinkedHashSet<>(builder.addresses);
@@ -73,28 +66,24 @@ public final class RaftClient implements AutoCloseable {
             throw new IllegalArgumentException("a client needs the address of at least one server");
         }
         Random random = builder.seed.isPresent() ? new Random(builder.seed.getAsLong()) : new Random();
-        endpoints = new Endpoints(
+        Endpoints endpoints = new Endpoints(
                 known,
                 builder.services,
                 builder.connector,
                 builder.preferred.orElse(null),
                 random.nextInt(known.size()));
-        timer = builder.timer.orElseGet(() -> new ThreadTimer("balsa-client-" + builder.name));
-        executor = builder.executor;
-        timeouts = new CallTimeouts(timer, pending);
-        tracing = builder.tracing;
-        attemptNanos = Durations.toNanos(builder.attemptTimeout);
-        for (CallRoom.Kind kind : CallRoom.Kind.values()) {
-            rooms.put(kind, new CallRoom(builder.maxPendingCalls, builder.maxPendingBytes));
-            leftRequests.put(kind, new CallRoom(builder.maxPendingCalls, builder.maxPendingBytes));
-        }
-        context = new Context(new RetryDelays(Backoff.of(builder.firstPause, builder.longestPause), random));
-        route = new LeaderRoute(endpoints, timer, this::status);
-        leaderWatch = new LeaderWatch(endpoints, timer, pending, this::superviseRuns, this::status);
-        // A trace belongs to the thread of its caller.
-        runs = builder.loop == null || tracing != CallTracing.NONE
-                ? null
-                : new CommandRuns(context, builder.loop, this::startSeparately);
+        dispatcher = new Dispatcher(
+                endpoints,
+                new Dispatcher.Settings(
+                        builder.timer.orElseGet(() -> new ThreadTimer("balsa-client-" + builder.name)),
+                        Optional.ofNullable(builder.loop),
+                        builder.executor,
+                        builder.tracing,
+                        Durations.toNanos(builder.attemptTimeout),
+                        Backoff.of(builder.firstPause, builder.longestPause),
+                        builder.maxPendingCalls,
+                        builder.maxPendingBytes,
+                        random));
     }
 
     /** Starts to configure a client. */
@@ -109,7 +98,7 @@ public final class RaftClient implements AutoCloseable {
      *     an earlier attempt may have been applied. Otherwise the call fails at once with an {@link OutcomeUnknownException}
      */
     public CompletableFuture<ClientResponse.Applied> propose(byte[] command, Duration timeout, boolean exactlyOnce) {
-        return start(new ProposeCall(context, command, Durations.toNanos(timeout), exactlyOnce, false, attemptNanos));
+        return dispatcher.submit(new ProposeCall(dispatcher, command, Durations.toNanos(timeout), exactlyOnce, false));
     }
 
     /**
@@ -118,7 +107,7 @@ public final class RaftClient implements AutoCloseable {
      * The state machine must recognize it when it is repeated.
      */
     public CompletableFuture<ClientResponse.Applied> proposeUpkeep(byte[] command, Duration timeout) {
-        return start(new ProposeCall(context, command, Durations.toNanos(timeout), true, true, attemptNanos));
+        return dispatcher.submit(new ProposeCall(dispatcher, command, Durations.toNanos(timeout), true, true));
     }
 
     /**
@@ -130,7 +119,7 @@ public final class RaftClient implements AutoCloseable {
      * @param reason the reason for the message of the exception
      */
     public void giveUp(CompletableFuture<?> call, String reason) {
-        CallFuture.callOf(call).abandon(reason);
+        dispatcher.giveUp(call, reason);
     }
 
     /**
@@ -139,7 +128,7 @@ public final class RaftClient implements AutoCloseable {
      * @param call a future that this client returned, not one that was derived from it
      */
     public Optional<String> serverOf(CompletableFuture<?> call) {
-        return CallFuture.callOf(call).server();
+        return dispatcher.serverOf(call);
     }
 
     /**
@@ -149,7 +138,7 @@ public final class RaftClient implements AutoCloseable {
      */
     public CompletableFuture<ClientResponse.Answer> read(
             ReadConsistency consistency, long minIndex, byte[] query, Duration timeout) {
-        return start(new ReadCall(context, consistency, minIndex, query, Durations.toNanos(timeout), attemptNanos));
+        return dispatcher.submit(new ReadCall(dispatcher, consistency, minIndex, query, Durations.toNanos(timeout)));
     }
 
     /**
@@ -160,8 +149,8 @@ public final class RaftClient implements AutoCloseable {
      */
     public CompletableFuture<Optional<ClientResponse.Answer>> await(
             ReadConsistency consistency, long minIndex, byte[] query, Duration timeout) {
-        return start(new AwaitCall(
-                context, consistency, minIndex, query, Durations.toNanos(timeout), attemptNanos, Optional.empty()));
+        return dispatcher.submit(
+                new AwaitCall(dispatcher, consistency, minIndex, query, Durations.toNanos(timeout), Optional.empty()));
     }
 
     /**
@@ -181,8 +170,8 @@ public final class RaftClient implements AutoCloseable {
             byte[] query,
             Duration timeout,
             Predicate<ClientResponse.Answer> answers) {
-        return start(new AwaitCall(
-                context, consistency, minIndex, query, Durations.toNanos(timeout), attemptNanos, Optional.of(answers)));
+        return dispatcher.submit(new AwaitCall(
+                dispatcher, consistency, minIndex, query, Durations.toNanos(timeout), Optional.of(answers)));
     }
 
     /**
@@ -198,12 +187,13 @@ public final class RaftClient implements AutoCloseable {
             boolean isIdempotent,
             Duration timeout,
             UnaryOperator<ClientResponse> interpreter) {
-        return start(new PartCall(context, request, isIdempotent, Durations.toNanos(timeout), interpreter));
+        return dispatcher.submit(
+                new PartCall(dispatcher, request, isIdempotent, Durations.toNanos(timeout), interpreter));
     }
 
     /** Asks one server for its status. The client does not ask another server instead. */
     public CompletableFuture<NodeStatus> status(String address, Duration timeout) {
-        return start(new StatusCall(context, address, Durations.toNanos(timeout)));
+        return dispatcher.submit(new StatusCall(dispatcher, address, Durations.toNanos(timeout)));
     }
 
     /**
@@ -213,8 +203,8 @@ public final class RaftClient implements AutoCloseable {
      * @return whether the change is done, or why it was refused
      */
     public CompletableFuture<ClientResponse.Administered> changeMembership(MembershipChange change, Duration timeout) {
-        return start(new AdminCall(
-                context,
+        return dispatcher.submit(new AdminCall(
+                dispatcher,
                 new ClientRequest.ChangeMembership(change),
                 "the change of membership",
                 Durations.toNanos(timeout)));
@@ -228,8 +218,8 @@ public final class RaftClient implements AutoCloseable {
      */
     public CompletableFuture<ClientResponse.Administered> transferLeadership(
             Optional<NodeId> target, Duration timeout) {
-        return start(new AdminCall(
-                context,
+        return dispatcher.submit(new AdminCall(
+                dispatcher,
                 new ClientRequest.TransferLeadership(target),
                 "the transfer of the leadership",
                 Durations.toNanos(timeout)));
@@ -237,12 +227,12 @@ public final class RaftClient implements AutoCloseable {
 
     /** Sends requests for the leader to this server first, unless the leader is known. A wrong guess only costs a redirect. */
     public void tryFirstAsLeader(String address) {
-        endpoints.perhapsLeader(address);
+        dispatcher.tryFirstAsLeader(address);
     }
 
     /** The address of the leader, or of the server that forwards to it, as this client last knew it. */
     public Optional<String> leaderAddress() {
-        return endpoints.leader();
+        return dispatcher.leaderAddress();
     }
 
     /**
@@ -260,136 +250,7 @@ public final class RaftClient implements AutoCloseable {
      * @param reason the reason for the messages of exceptions
      */
     public void close(String reason) {
-        if (!closed) {
-            whyClosed = reason;
-            closed = true;
-        }
-        if (runs != null) {
-            runs.close();
-        }
-        List<Call<?>> inOrder = new ArrayList<>(pending);
-        inOrder.sort(Comparator.comparingLong(Call::number));
-        for (Call<?> call : inOrder) {
-            call.abandon(whyClosed);
-        }
-        timer.close();
-        endpoints.close();
-    }
-
-    private <T> CompletableFuture<T> start(Call<T> call) {
-        CallRoom room = rooms.get(call.kind());
-        boolean hasRoom = room.enter(call.bytes());
-        Optional<String> leftLimit = leftRequests.get(call.kind()).limitFor(call.bytes());
-        call.numbered(lastNumber.incrementAndGet());
-        if (tracing.isWanted()) {
-            call.traceBy(tracing);
-        }
-        if (closed) {
-            call.abandon(whyClosed);
-        } else if (!room.canEverHold(call.bytes())) {
-            call.refuse(call.bytes() + " bytes exceed the client's limit for all calls under way; split the request");
-        } else if (!hasRoom) {
-            call.abandon("too many calls are under way: " + room.limitMet());
-        } else if (leftLimit.isPresent()) {
-            call.abandon("too many calls are under way: " + leftLimit.get());
-        } else if (runs != null && call instanceof ProposeCall command) {
-            runs.add(command);
-        } else {
-            startSeparately(call);
-        }
-        return call.future();
-    }
-
-    private void startSeparately(Call<?> call) {
-        addPending(call);
-        if (!closed) {
-            call.start();
-        }
-        watchPending(call);
-    }
-
-    private void superviseRuns() {
-        if (runs != null) {
-            runs.superviseSent();
-        }
-    }
-
-    private void addPending(Call<?> call) {
-        pending.add(call);
-        if (runs != null && call.isOver()) {
-            // It has ended in the queue or in its run, before it was added.
-            pending.remove(call);
-        }
-    }
-
-    private void watchPending(Call<?> call) {
-        if (closed) {
-            call.abandon(whyClosed);
-        } else if (call.needsLeader() && !call.future().isDone()) {
-            leaderWatch.begin();
-        }
-    }
-
-    private final class Context implements CallContext {
-        private final RetryDelays retryDelays;
-
-        Context(RetryDelays retryDelays) {
-            this.retryDelays = retryDelays;
-        }
-
-        @Override
-        public Endpoints endpoints() {
-            return endpoints;
-        }
-
-        @Override
-        public LeaderRoute route() {
-            return route;
-        }
-
-        @Override
-        public Timer timer() {
-            return timer;
-        }
-
-        @Override
-        public RetryDelays retryDelays() {
-            return retryDelays;
-        }
-
-        @Override
-        public CallTimeouts timeouts() {
-            return timeouts;
-        }
-
-        @Override
-        public void supervise(Call<?> call) {
-            if (call.needsSupervision()) {
-                addPending(call);
-                call.startClocks();
-                watchPending(call);
-            }
-        }
-
-        @Override
-        public void complete(Call<?> call, boolean isAwaited, Runnable completion) {
-            CallRoom left = leftRequests.get(call.kind());
-            if (isAwaited && call.onLastResponse(() -> left.leave(call.bytes()))) {
-                left.enter(call.bytes());
-            }
-            pending.remove(call);
-            Runnable completeAndCount = () -> {
-                // The call counts for its limit until its future completes. If the executor is stuck, new calls
-                // therefore fail, and its queue does not grow.
-                rooms.get(call.kind()).leave(call.bytes());
-                completion.run();
-            };
-            try {
-                executor.execute(completeAndCount);
-            } catch (RejectedExecutionException rejected) {
-                completeAndCount.run();
-            }
-        }
+        dispatcher.close(reason);
     }
 
     /** The settings of a client. */
@@ -421,8 +282,8 @@ public final class RaftClient implements AutoCloseable {
         }
 
         /**
-         * Queues commands, and sends those that are queued together when this executor comes to it. Best is the thread that would get them
-         * next anyway, such as that of the network. Without it, or with {@link #tracing}, each command is sent at once by its caller.
+         * The thread that does the client's work, and sends the commands that it finds queued together. Best is the thread that would get them
+         * next anyway, such as that of the network. If it hangs, other threads take over. Default: whichever thread finds the client idle.
          */
         public Builder batchOn(Executor value) {
             loop = Objects.requireNonNull(value, "batchOn");

@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.Clock;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link Timer} for very many timeouts, nearly all of which are cancelled before they are due. It has a thread of its own,
  * which ends when there is nothing to wait for. The thread is a daemon, so that a client that was not closed does not keep
- * the process alive. Tasks run up to about a millisecond late, never early.
+ * the process alive. Tasks run up to about a millisecond late, never early. A task that fails because the heap is full runs again
+ * when it no longer is, so tasks must tolerate that.
  */
 public final class ThreadTimer implements Timer {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadTimer.class);
@@ -73,6 +75,7 @@ public final class ThreadTimer implements Timer {
         this.longestSleepNanos = longestSleepNanos;
         this.threads = threads;
         this.readNanos = clock.nanoTime();
+        FullHeap.prepare();
     }
 
     @Override
@@ -136,14 +139,22 @@ public final class ThreadTimer implements Timer {
     }
 
     private void run() {
-        for (TimerWheel.Node due = awaitDue(); due != null; due = awaitDue()) {
-            while (due != null) {
-                TimerWheel.Node next = TimerWheel.afterwards(due);
-                if (isWanted(due)) {
-                    run(due.task);
+        TimerWheel.Node due = null;
+
+        while (true) {
+            try {
+                due = due == null ? awaitDue() : due;
+                if (due == null) {
+                    return;
                 }
-                due = next;
+                if (isWanted(due)) {
+                    FullHeap.retry(due.task);
+                }
+            } catch (RuntimeException | Error defect) {
+                // Other tasks wait for this thread too, so it continues.
+                FullHeap.log(LOG, "a task of {} failed", threadName, defect);
             }
+            due = due == null ? null : TimerWheel.afterwards(due);
         }
     }
 
@@ -156,15 +167,6 @@ public final class ThreadTimer implements Timer {
             return !closed && !due.isTakenBack();
         } finally {
             lock.unlock();
-        }
-    }
-
-    private void run(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error defect) {
-            // Other tasks wait for this thread too, so it continues.
-            LOG.error("a task of {} failed", threadName, defect);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +32,16 @@ public final class NettyRaftService implements RaftConnection {
     private final HostAndPort address;
     private final NetworkThreads threads;
     private final boolean ownsThreads;
-    private final ServerDialer dialer;
-    private final ServerLink link;
+    private final Supplier<Way> newWay;
+    private final Runnable stopWatchingThreads;
+
+    /** Replaced while holding the lock of this object. */
+    private volatile Way way;
+
+    private boolean isClosed;
+
+    /** A link and its event loop. After a failure in this process, their state is unknown, and new ones take their place. */
+    private record Way(ServerDialer dialer, ServerLink link) {}
 
     /**
      * A connection with a thread of its own.
@@ -188,8 +197,31 @@ public final class NettyRaftService implements RaftConnection {
                 .setPurpose(limits.purpose().inHello())
                 .setForwardedFor(forwardedFor)
                 .build();
-        this.dialer = new ServerDialer(address, cluster, hello, credentials, limits, versions, tls, threads);
-        this.link = new ServerLink(address.toString(), limits, !group.isEmpty(), dialer, dialer);
+        this.newWay = () -> {
+            ServerDialer dialer =
+                    new ServerDialer(address, cluster, hello, credentials, limits, versions, tls, threads);
+            Way fresh = new Way(dialer, new ServerLink(address.toString(), limits, !group.isEmpty(), dialer, dialer));
+            dialer.onFailure(() -> replace(fresh));
+            return fresh;
+        };
+        this.way = newWay.get();
+        this.stopWatchingThreads = threads.onDeath(() -> {
+            Way current = way;
+            if (current.dialer.loop.isShuttingDown() && current.dialer.loop.inEventLoop()) {
+                replace(current);
+            }
+        });
+    }
+
+    /** Called on the thread of the failed way. Closing it completes its requests. */
+    @SuppressWarnings("ReferenceEquality")
+    private void replace(Way failed) {
+        synchronized (this) {
+            if (way == failed && !isClosed) {
+                way = newWay.get();
+            }
+        }
+        failed.link.close();
     }
 
     /** The address of the server. */
@@ -199,26 +231,27 @@ public final class NettyRaftService implements RaftConnection {
 
     /** The node that answered on the last connection; empty before the first. */
     public Optional<NodeId> serverNodeId() {
-        return dialer.server().map(Handshake.Welcome::nodeId);
+        return way.dialer.server().map(Handshake.Welcome::nodeId);
     }
 
     /** The cluster of the node that answered on the last connection; empty before the first. */
     public Optional<String> serverClusterId() {
-        return dialer.server().map(Handshake.Welcome::clusterId);
+        return way.dialer.server().map(Handshake.Welcome::clusterId);
     }
 
     /** {@code host:port} where that node accepts clients, as it says itself; empty if it does not say. */
     public String serverClientAddress() {
-        return dialer.server().map(Handshake.Welcome::clientAddress).orElse("");
+        return way.dialer.server().map(Handshake.Welcome::clientAddress).orElse("");
     }
 
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-        CompletableFuture<ClientResponse> response = link.submit(request);
+        CompletableFuture<ClientResponse> response = way.link.submit(request);
         return request instanceof ClientRequest.ForPart forPart
                 ? response.thenCompose(answer -> answer instanceof ClientResponse.Status
                         // The server is older, and has taken only the question for its status.
-                        ? link.submit(request, PartReads.of(forPart))
+                        ? way.link
+                                .submit(request, PartReads.of(forPart))
                                 .thenApply(older -> PartReads.answer(forPart, older))
                         : CompletableFuture.completedFuture(answer))
                 : response;
@@ -226,21 +259,26 @@ public final class NettyRaftService implements RaftConnection {
 
     @Override
     public void takeBack(CompletableFuture<ClientResponse> request) {
-        link.takeBack(request);
+        way.link.takeBack(request);
     }
 
     @Override
     public LinkStatus linkStatus() {
-        return link.linkStatus();
+        return way.link.linkStatus();
     }
 
     @Override
     public void close() {
-        if (!link.rejectRequests()) {
-            return;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
         }
+        stopWatchingThreads.run();
+        way.link.rejectRequests();
         try {
-            var ended = dialer.loop.submit(link::close);
+            var ended = way.dialer.loop.submit(way.link::close);
             if (!threads.isCurrentThreadOneOfThem()) {
                 ended.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             }

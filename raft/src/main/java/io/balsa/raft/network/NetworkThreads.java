@@ -1,16 +1,20 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.LogBinding;
 import io.balsa.raft.port.NettyVersions;
 import io.balsa.raft.port.TaskLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -20,12 +24,18 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads of the network: event loops, and a few threads that resolve host names, since the JDK blocks meanwhile. Any number of
  * transports, servers and connections of one JVM may share them. The creator closes them after all of these. Thread-safe.
  */
 public final class NetworkThreads implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkThreads.class);
+
     private static final int MAX_RESOLVERS = 4;
     private static final int MAX_WAITING_LOOKUPS = 4096;
     private static final long RESOLVER_KEEP_ALIVE_SECONDS = 5;
@@ -34,16 +44,22 @@ public final class NetworkThreads implements AutoCloseable {
     static {
         LogBinding.check();
         ClassUnloading.prepare();
+        FullHeap.prepare();
     }
 
-    private final EventLoopGroup group;
+    private final Supplier<EventLoopGroup> newGroup;
+    private final Set<Runnable> onDeath = ConcurrentHashMap.newKeySet();
+    private volatile EventLoopGroup group;
+    private volatile boolean isReplaceable;
+    private final Runnable replaceIfDead = this::replaceIfDead;
     private final ThreadPoolExecutor resolvers;
     /** One for each event loop, since a loop lives as long as its group. */
     private final Queue<Thread> loopThreads = new ConcurrentLinkedQueue<>();
 
     /** @param newLoops creates the event loops with threads of the given factory */
     private NetworkThreads(String owner, Function<ThreadFactory, EventLoopGroup> newLoops) {
-        group = NettyVersions.require("Balsa", () -> newLoops.apply(remembered(named("balsa-network-" + owner))));
+        newGroup = () -> newLoops.apply(remembered(named("balsa-network-" + owner)));
+        group = NettyVersions.require("Balsa", newGroup);
         resolvers = new ThreadPoolExecutor(
                 MAX_RESOLVERS,
                 MAX_RESOLVERS,
@@ -55,13 +71,15 @@ public final class NetworkThreads implements AutoCloseable {
     }
 
     /**
-     * Starts the threads of a client.
+     * Starts the threads of a client. If one dies, as it may when the heap is full, new ones replace them.
      *
      * @param owner is part of their names: a node id, or "client"
      * @param eventLoops the number of threads that read and write
      */
     public static NetworkThreads create(String owner, int eventLoops) {
-        return new NetworkThreads(owner, threads -> Sockets.newLoops(eventLoops, threads));
+        NetworkThreads created = new NetworkThreads(owner, threads -> Sockets.newLoops(eventLoops, threads));
+        created.isReplaceable = true;
+        return created;
     }
 
     /** Starts the thread of a node, which has all its connections. See {@link Sockets}. */
@@ -85,10 +103,44 @@ public final class NetworkThreads implements AutoCloseable {
 
     private ThreadFactory remembered(ThreadFactory factory) {
         return task -> {
-            Thread thread = factory.newThread(task);
+            Thread thread = factory.newThread(() -> {
+                try {
+                    task.run();
+                } finally {
+                    FullHeap.retry(replaceIfDead);
+                }
+            });
             loopThreads.add(thread);
             return thread;
         };
+    }
+
+    /** Called by the thread of an event loop when it exits. */
+    private void replaceIfDead() {
+        synchronized (this) {
+            if (!isReplaceable) {
+                return;
+            }
+            EventLoopGroup dead = group;
+            if (StreamSupport.stream(dead.spliterator(), false).anyMatch(EventExecutor::isShuttingDown)) {
+                group = newGroup.get();
+                LOG.error(
+                        "the network thread {} has died; another one replaces it, and reconnects",
+                        Thread.currentThread().getName());
+                var unused = dead.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            }
+        }
+        onDeath.forEach(Runnable::run);
+    }
+
+    /**
+     * Runs an action on the thread of an event loop that has died, after the loops were replaced.
+     *
+     * @return removes the action
+     */
+    Runnable onDeath(Runnable action) {
+        onDeath.add(action);
+        return () -> onDeath.remove(action);
     }
 
     EventLoopGroup group() {
@@ -167,6 +219,9 @@ public final class NetworkThreads implements AutoCloseable {
     /** Ends the threads and all their connections. Waits for this, unless called on one of them. */
     @Override
     public void close() {
+        synchronized (this) {
+            isReplaceable = false;
+        }
         resolvers.shutdownNow();
         var terminated = group.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (!isCurrentThreadOneOfThem()) {

@@ -325,7 +325,9 @@ final class ServerConnection implements LinkConnection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-            if (failure instanceof MalformedFrameException) {
+            if (failure instanceof Error) {
+                dialer.failed(failure);
+            } else if (failure instanceof MalformedFrameException) {
                 reason = "the server sent " + failure.getMessage();
                 dialer.refusals.warn(
                         address.toString(), "MALFORMED", "closed the connection to " + address + ": " + reason);

@@ -2,6 +2,7 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.proto.Hello;
@@ -32,6 +33,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
     final RefusalLog refusals = new RefusalLog(LOG);
     private volatile Optional<Handshake.Welcome> server = Optional.empty();
     private int attempts;
+    private Runnable onFailure = () -> {};
     /** Null if the client has other addresses to try. */
     private final StuckLink stuck;
 
@@ -87,6 +89,27 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
         return connection;
     }
 
+    /** Sets what happens on the loop after {@link #failed}. Called before the first task. */
+    void onFailure(Runnable action) {
+        onFailure = action;
+    }
+
+    /** Reports a failure on the loop that may have lost a frame, or left the link half changed. */
+    void failed(Throwable failure) {
+        FullHeap.log(LOG, "the connection to {} has failed in this process, and is replaced", address, failure);
+        FullHeap.retry(onFailure);
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error failure) {
+                failed(failure);
+            }
+        };
+    }
+
     /** Each attempt uses another address of a host name, since the server may not listen on all of them. */
     InetAddress choose(InetAddress[] ofHost) {
         return ofHost[Math.floorMod(attempts++, ofHost.length)];
@@ -110,7 +133,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
     @Override
     public boolean execute(Runnable task) {
         try {
-            loop.execute(task);
+            loop.execute(guarded(task));
             return true;
         } catch (RejectedExecutionException e) {
             LOG.debug("the network threads have ended", e);
@@ -120,7 +143,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
 
     @Override
     public Runnable schedule(long delayNanos, Runnable task) {
-        ScheduledFuture<?> scheduled = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        ScheduledFuture<?> scheduled = loop.schedule(guarded(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> scheduled.cancel(false);
     }
 }

@@ -177,11 +177,9 @@ public final class ServerLink implements RaftService {
         return status;
     }
 
-    /** Rejects all further requests. {@link #close} must follow. Returns false if it was called before. */
-    synchronized boolean rejectRequests() {
-        boolean wasOpen = !isClosed;
+    /** Rejects all further requests. {@link #close} must follow. */
+    void rejectRequests() {
         isClosed = true;
-        return wasOpen;
     }
 
     private void rejectSubmitted(String reason) {

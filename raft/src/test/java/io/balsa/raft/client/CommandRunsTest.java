@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A call whose first attempt is part of a run has the outcomes and timeouts of any other. The test controls loop, servers and time. */
+/** A client whose loop has a thread sends what is queued together. The test controls loop, servers and time. */
 class CommandRunsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ClientResponse APPLIED = new ClientResponse.Applied(1, new byte[0]);
@@ -63,6 +63,7 @@ class CommandRunsTest {
         turn();
         assertThat(first).isCompleted();
         leader.requests.clear();
+        runSizes.clear();
         leader.answersInTurn((ClientResponse) null);
     }
 
@@ -96,6 +97,7 @@ class CommandRunsTest {
 
         leader.unanswered.removeLast().complete(new ClientResponse.Applied(9, new byte[0]));
         leader.unanswered.removeLast().complete(new ClientResponse.NoRoom("full"));
+        turn();
         assertThat(calls.get(0)).isNotDone();
         assertThat(failureOf(calls.get(1))).isInstanceOf(StateFullException.class);
         assertThat(calls.get(2)).isCompletedWithValueMatching(applied -> applied.index() == 9);
@@ -108,6 +110,7 @@ class CommandRunsTest {
         CompletableFuture<?> after = propose(3, true);
         turn();
         timer.advance(10);
+        turn();
 
         assertThat(commandsOf(leader)).containsExactly(1, 2, 3);
         assertThat(failureOf(hurried)).isInstanceOf(OutcomeUnknownException.class);
@@ -158,6 +161,7 @@ class CommandRunsTest {
 
             other.leads();
             other.unanswered.removeLast().complete(statusOfALeader());
+            turn();
 
             assertThat(commandsOf(other)).containsExactly(1, 2);
             assertThat(List.of(old, recent)).allMatch(call -> call.isDone() && !call.isCompletedExceptionally());
@@ -201,6 +205,7 @@ class CommandRunsTest {
         CompletableFuture<?> givenUp = propose(2, false);
         turn();
         client.giveUp(givenUp, "not wanted");
+        turn();
         assertThat(failureOf(givenUp)).isInstanceOf(NotAppliedException.class);
         assertThat(kept).isNotDone();
     }

@@ -14,43 +14,43 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A server whose answers the test sets. It remembers all requests. */
-final class FakeService implements RaftService, AutoCloseable {
-    final List<ClientRequest> requests = new ArrayList<>();
-    final Deque<CompletableFuture<ClientResponse>> unanswered = new ArrayDeque<>();
+public final class FakeService implements RaftService, AutoCloseable {
+    public final List<ClientRequest> requests = new ArrayList<>();
+    public final Deque<CompletableFuture<ClientResponse>> unanswered = new ArrayDeque<>();
     private Function<ClientRequest, Optional<ClientResponse>> behaviour = request -> Optional.empty();
     private boolean neverConnects;
     private boolean closed;
 
     /** Sets the answer to all further requests. */
-    FakeService answers(ClientResponse response) {
+    public FakeService answers(ClientResponse response) {
         return answersBy(request -> Optional.of(response));
     }
 
-    FakeService answersBy(Function<ClientRequest, Optional<ClientResponse>> newBehaviour) {
+    public FakeService answersBy(Function<ClientRequest, Optional<ClientResponse>> newBehaviour) {
         behaviour = newBehaviour;
         return this;
     }
 
     /** Gives each of these answers to one request, and the last one also to all further requests. A null is no answer. */
-    FakeService answersInTurn(ClientResponse... responses) {
+    public FakeService answersInTurn(ClientResponse... responses) {
         int before = requests.size();
         return answersBy(
                 request -> Optional.ofNullable(responses[Math.min(requests.size() - before, responses.length) - 1]));
     }
 
-    FakeService leads() {
+    public FakeService leads() {
         return answersBy(request -> Optional.of(
                 request instanceof ClientRequest.Propose
                         ? new ClientResponse.Applied(requests.size(), new byte[] {1})
                         : new ClientResponse.Answer(requests.size(), new byte[] {2})));
     }
 
-    FakeService hintsAt(String address) {
+    public FakeService hintsAt(String address) {
         return answers(new ClientResponse.NotLeader(Optional.of(new LeaderHint(NodeId.of("hinted"), address))));
     }
 
     /** Makes requests wait for a connection, so that they can be taken back. */
-    FakeService neverConnects() {
+    public FakeService neverConnects() {
         neverConnects = true;
         return this;
     }
@@ -62,7 +62,7 @@ final class FakeService implements RaftService, AutoCloseable {
         }
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A timer whose time only the test advances. */
-final class FakeTimer implements Timer {
+public final class FakeTimer implements Timer {
     private record Task(long atNanos, long order, Runnable task) {}
 
     private final List<Task> tasks = new ArrayList<>();
@@ -15,7 +15,7 @@ final class FakeTimer implements Timer {
     private boolean closed;
 
     /** Advances the time and runs the tasks that become due. */
-    void advance(long millis) {
+    public void advance(long millis) {
         long end = nowNanos + TimeUnit.MILLISECONDS.toNanos(millis);
         while (true) {
             Task next = tasks.stream()
@@ -32,11 +32,11 @@ final class FakeTimer implements Timer {
         nowNanos = end;
     }
 
-    int scheduled() {
+    public int scheduled() {
         return tasks.size();
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 

@@ -94,7 +94,9 @@ class RaftClientTest {
         assertThat(client.leaderAddress()).contains("b");
         assertThat(server("a").requests).hasSize(1);
         assertThat(server("b").requests).hasSize(2);
-        assertThat(timer.scheduled()).as("looks at the timeouts of all calls").isOne();
+        assertThat(timer.scheduled())
+                .as("one alarm for the timeouts of all calls, and one for the leader")
+                .isEqualTo(2);
         timer.advance(2_000);
         assertThat(timer.scheduled()).isZero();
     }

@@ -4,7 +4,6 @@ import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
-import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Engine;
@@ -342,14 +341,11 @@ public final class ClientSession implements Session {
         if (!engine.markClosed()) {
             return;
         }
-        if (!atTheCluster) {
-            // The end of the session would free the locks that are being released. Without it, their releases must
-            // arrive first.
-            Uninterrupted.await(engine.released(), Durations.toNanos(options.requestTimeout()));
-        }
         CompletableFuture<?> end = endHere(atTheCluster);
         try {
-            Failures.awaitInAnyCase(end, options.requestTimeout(), "close session " + id());
+            // One timeout for the accepted commands, and one for the end at the cluster.
+            Failures.awaitInAnyCase(
+                    end, Durations.sum(options.requestTimeout(), options.requestTimeout()), "close session " + id());
         } catch (RequestException e) {
             LOG.info(
                     "session {} was closed here; whether it has ended at the cluster is unknown: {}",

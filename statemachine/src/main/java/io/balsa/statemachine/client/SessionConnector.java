@@ -18,7 +18,6 @@ import io.balsa.statemachine.session.SessionRuntime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Opens sessions over the network. */
@@ -49,8 +48,7 @@ public final class SessionConnector {
 
     /** Over a client that {@code closeClient} closes. */
     public static ClientSession onDemand(RaftClient client, SessionOptions options, Runnable closeClient) {
-        return ClientSession.onDemand(
-                client, closeClient, options, new SessionThreads(ClientMachine.here(), Optional.empty()));
+        return ClientSession.onDemand(client, closeClient, options, new SessionThreads(ClientMachine.here(), client));
     }
 
     private static ClientSession connect(
@@ -80,7 +78,7 @@ public final class SessionConnector {
                         new NettyRaftService(
                                 HostAndPort.parse(address), cluster, limits, tls, options.credentials(), threads)))
                 .timer(timer)
-                .batchOn(threads.taskLoop()::execute)
+                .batchOn(machine.loopOn(turn -> threads.taskLoop().execute(turn)))
                 .executor(Runnable::run)
                 .attemptTimeout(attemptTimeout(options))
                 .tracing(options.tracing())
@@ -92,8 +90,7 @@ public final class SessionConnector {
         if (mayBlock) {
             cluster.awaitLeader().ifPresent(leader -> client.tryFirstAsLeader(leader.toString()));
         }
-        ClientSession session = opening.open(
-                client, closeClient, options, new SessionThreads(machine, Optional.of(threads.taskLoop()), timer));
+        ClientSession session = opening.open(client, closeClient, options, new SessionThreads(machine, client, timer));
         cluster.onChange(session::endedWithItsCluster);
         return session;
     }

@@ -2,6 +2,7 @@ package io.balsa.statemachine.client;
 
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.engine.Holders;
 import io.balsa.statemachine.client.features.ClusterUsers;
 import io.balsa.statemachine.client.features.DetachedLeases;
 import io.balsa.statemachine.client.features.ServiceParts;
@@ -139,7 +140,7 @@ public final class SessionlessClient implements StateClient {
 
     @Override
     public CompletableFuture<Boolean> releaseLockAsync(LockId id) {
-        return id.holder() == DetachedLeases.HOLDER
+        return Holders.isDetached(id)
                 ? session.engine().deliver(leases.release(id))
                 : session.locks().releaseAsync(id);
     }

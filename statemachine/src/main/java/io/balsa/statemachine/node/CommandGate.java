@@ -13,12 +13,14 @@ import io.balsa.raft.port.Responses;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.Demand;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -50,6 +52,17 @@ public final class CommandGate implements PartsService {
             CoordinationStateMachine stateMachine,
             MemoryBudget memory,
             UnaryOperator<NodeStatus> completion) {
+        this(id, service, stateMachine, memory, completion, () -> new SecureRandom().nextLong());
+    }
+
+    /** Like the other constructor, with the source of the random number that identifies a new cluster. */
+    public CommandGate(
+            NodeId id,
+            RaftService service,
+            CoordinationStateMachine stateMachine,
+            MemoryBudget memory,
+            UnaryOperator<NodeStatus> completion,
+            LongSupplier generations) {
         this.service = service;
         this.room = new StateSizeLimit(
                 id,
@@ -58,7 +71,7 @@ public final class CommandGate implements PartsService {
                 memory.share(MemoryBudget.Use.MAPS)::usedBytes);
         this.completion = completion;
         this.formats = new MemberFormats(stateMachine::usedFormat);
-        this.formatUse = new FormatUse(service, formats);
+        this.formatUse = new FormatUse(service, formats, generations);
     }
 
     /** Called when the node has started. From then on the formats and limits of the other members count too. */

@@ -8,6 +8,7 @@ import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.UseFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 /**
  * Records in the log the newest format that all members know. From then on the state may have what the format adds, and no member can
@@ -16,9 +17,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class FormatUse {
     private final RaftService service;
     private final MemberFormats formats;
+    private final LongSupplier generations;
     private final AtomicBoolean isInFlight = new AtomicBoolean();
 
-    FormatUse(RaftService service, MemberFormats formats) {
+    /** @param generations random numbers, of which the cluster keeps the first as its identity */
+    FormatUse(RaftService service, MemberFormats formats, LongSupplier generations) {
+        this.generations = generations;
         this.service = service;
         this.formats = formats;
     }
@@ -37,7 +41,7 @@ final class FormatUse {
         }
         byte[] command = Command.newBuilder()
                 .setVersion(format)
-                .setUseFormat(UseFormat.newBuilder().setFormat(format))
+                .setUseFormat(UseFormat.newBuilder().setFormat(format).setGeneration(generations.getAsLong()))
                 .build()
                 .toByteArray();
         CompletableFuture<ClientResponse> answer = service.submit(new ClientRequest.Propose(command, true));

@@ -63,7 +63,7 @@ public interface KeyValues {
     /**
      * Reads one page of a list, linearizably. For a reader that shows or handles a part at a time.
      *
-     * @param range with {@link KeyRange#first} for the size of the page. The cluster has at most 1,000 keys or about 1 MiB in a page
+     * @param range with {@link KeyRange#first} for the size of the page. The cluster has at most 1,000 keys or about 3 MiB in a page
      * @throws CompactedException if the cluster no longer has the revision of {@link KeyRange#atRevision}
      */
     default KeyPage page(KeyRange range) {

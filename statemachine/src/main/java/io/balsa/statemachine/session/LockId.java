@@ -7,7 +7,8 @@ import java.util.Objects;
  *
  * @param name the name of the lock
  * @param session the session that holds the lock
- * @param holder the number of the handle within the session
+ * @param holder the number of the handle within the session. Its first value is random, so that an id is not valid in a cluster that has lost its
+ *     data, where sessions and tokens repeat
  * @param token the fencing token, larger than all earlier tokens of all locks
  */
 public record LockId(String name, long session, long holder, long token) implements LockProof {

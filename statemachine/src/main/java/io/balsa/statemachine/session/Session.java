@@ -8,7 +8,6 @@ import io.balsa.statemachine.client.SessionConnector;
 import io.balsa.statemachine.client.engine.SessionThreads;
 import io.balsa.statemachine.transaction.TransactionClient;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
@@ -40,8 +39,13 @@ import java.util.function.UnaryOperator;
  *
  * <p>A closed session stays closed.
  *
- * <p><b>Blocking calls</b> take at most {@link SessionOptions#requestTimeout()}, plus the wait that the caller gives. They
- * throw a {@link RequestException}: {@link io.balsa.raft.client.NotAppliedException} if the request certainly had no effect,
+ * <p><b>Order.</b> The commands of a session take effect in the order of their calls, or not at all. So a release follows the writes that its
+ * lock protects. Only keep-alives and renewals overtake, and reads do not wait for unfinished writes.
+ *
+ * <p><b>Timeouts.</b> A call fails when it has made no progress for the {@linkplain SessionOptions.Builder#requestTimeout request timeout}. The
+ * wait that the caller gives comes on top.
+ *
+ * <p><b>Blocking calls</b> throw a {@link RequestException}: {@link io.balsa.raft.client.NotAppliedException} if the request certainly had no effect,
  * {@link io.balsa.raft.client.OutcomeUnknownException} if it may have had one, or {@link SessionExpiredException}. If the
  * calling thread is interrupted, the call throws {@code OutcomeUnknownException}, or ends the wait for a lock, and the
  * thread stays interrupted.
@@ -49,9 +53,8 @@ import java.util.function.UnaryOperator;
  * <p><b>Methods named {@code …Async}</b> complete their futures on a thread of the session. If a continuation blocks, later answers come on
  * another thread.
  *
- * <p><b>Backpressure.</b> Up to 4,096 commands and as many reads are in flight. Further ones queue in order, and their timeout restarts whenever one
- * ahead of them completes, so a call behind a long queue may take longer than the request timeout. Asynchronous calls are rejected beyond 64 MiB.
- * Releases, renewals and {@link #close} overtake the queue: wait for the writes that a lock protects before you release it. Commands that are
+ * <p><b>Backpressure.</b> Up to 4,096 commands and as many reads are in flight. Further ones queue in order. Asynchronous calls are rejected beyond
+ * 64 MiB. Commands that are
  * still queued when the session is lost fail with {@code NotAppliedException}, and are not sent in the next one.
  *
  * <p>Durations of many years, up to the longest possible, mean "forever".
@@ -122,7 +125,7 @@ public interface Session extends TransactionClient, AutoCloseable {
     static Session over(
             RaftClient client, SessionOptions options, Runnable closeClient, UnaryOperator<String> explanation) {
         return ClientSession.open(
-                client, closeClient, options, new SessionThreads(ClientMachine.here(), Optional.empty()), explanation);
+                client, closeClient, options, new SessionThreads(ClientMachine.here(), client), explanation);
     }
 
     /**
@@ -174,8 +177,7 @@ public interface Session extends TransactionClient, AutoCloseable {
      * blocks, the session gets no answers and sends no keep-alives. A blocking call of the same session there would wait for
      * an answer that its own thread must read. Pass longer work to an executor of {@link #gathering}.
      *
-     * <p>A session that shares its network thread with others, such as one in the process of a node, returns the same as
-     * {@link #locks}. This is the default.
+     * <p>In the process of a node, that may be the node's own thread. The default is the same as {@link #locks}.
      */
     default Locks directLocks() {
         return locks();
@@ -226,8 +228,8 @@ public interface Session extends TransactionClient, AutoCloseable {
 
     /**
      * Closes the session here, without ending it at the cluster. Its locks stay held until its time to live is over, or
-     * until another client releases them by their {@link LockId}. For a process that ends before its lock. Releases that are under way
-     * are sent before.
+     * until another client releases them by their {@link LockId}. For a process that ends before its lock. It first completes
+     * the accepted commands, as {@link #close} does.
      */
     void detach();
 
@@ -235,8 +237,9 @@ public interface Session extends TransactionClient, AutoCloseable {
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes the session here and at the cluster, which releases its locks and removes its services at once. If the cluster
-     * doesn't answer within the request timeout, the session expires there. Closing twice does nothing.
+     * Completes the accepted commands, for at most the request timeout, and logs how many it abandons. Then closes the session here and at the
+     * cluster, which releases its locks and removes its services. If the cluster doesn't answer within another request timeout, the session
+     * expires there. Closing twice does nothing.
      */
     @Override
     void close();

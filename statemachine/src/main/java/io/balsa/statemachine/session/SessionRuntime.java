@@ -16,14 +16,13 @@ public interface SessionRuntime extends Clock {
     Runnable schedule(long delayNanos, Runnable task);
 
     /**
-     * Runs the turns of the client's loop, which owns the state of the session. A turn never blocks, and the next one is submitted only after it. By
-     * default the thread that finds the loop idle runs the turn.
+     * Not used: a session runs on the loop of its client, whose thread {@link io.balsa.raft.client.RaftClient.Builder#batchOn} chooses.
      */
     default Executor loop() {
         return Runnable::run;
     }
 
-    /** Runs the next turn of the {@linkplain #loop loop} when one has left tasks behind. */
+    /** Not used; see {@link #loop}. */
     default Executor busyLoop() {
         return loop();
     }
@@ -32,8 +31,7 @@ public interface SessionRuntime extends Clock {
     Executor callbacks();
 
     /**
-     * Completes the futures of {@link Session#directLocks}. If the session has its own network thread, they complete on the
-     * calling thread. Otherwise this is the same as {@link #callbacks}.
+     * Completes the futures of {@link Session#directLocks}. By default the same as {@link #callbacks}.
      */
     default Executor direct() {
         return callbacks();

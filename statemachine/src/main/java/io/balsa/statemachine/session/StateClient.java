@@ -215,7 +215,7 @@ public interface StateClient extends TransactionClient, AutoCloseable {
                 new UnsupportedOperationException("this client can't ask a server for its status"));
     }
 
-    /** Ends watches and connections. Requests under way fail. Closing twice does nothing. */
+    /** Completes the accepted writes, for at most the request timeout, and ends watches and connections. Other requests in flight fail. Closing twice does nothing. */
     @Override
     void close();
 }

@@ -95,7 +95,8 @@ class MemberFormatsTest {
                     log.add(formatOf((ClientRequest.Propose) request));
                     return answer;
                 },
-                formats);
+                formats,
+                () -> 1);
         use.beforeCommand();
         join(Role.LEADER);
         known.putAll(Map.of(N2, FormatVersions.COMMAND + 1, N3, 5));

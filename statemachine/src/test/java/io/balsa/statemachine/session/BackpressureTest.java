@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -118,18 +119,43 @@ class BackpressureTest {
     }
 
     @Test
-    void releasesAndTheCloseDoNotWaitForQueuedCommands() {
+    void onlyRenewalsOvertakeQueuedCommands() {
         Session session = open();
         LockGrant lock = done(session.locks().acquireAsync("lock", Duration.ofMinutes(1), Duration.ZERO))
                 .orElseThrow();
         bulkMillis = 1_500;
         List<CompletableFuture<Long>> puts = put(session.keyValues(), 2_000);
-        assertThat(done(session.locks().releaseAsync(lock.id()))).isTrue();
-        assertThat(puts).noneMatch(CompletableFuture::isDone);
 
-        done(session.closeAsync());
-        assertThat(cluster.commands()).anyMatch(Command::hasCloseSession).noneMatch(Command::hasPut);
-        assertThatThrownBy(() -> done(puts.get(1_999))).hasMessageContaining("is closed");
+        assertThat(done(session.locks().renewAsync(lock.id(), Duration.ofMinutes(1))))
+                .isPresent();
+        assertThat(puts).noneMatch(CompletableFuture::isDone);
+        assertThat(done(session.locks().releaseAsync(lock.id()))).isTrue();
+        assertThat(cluster.commands())
+                .filteredOn(command -> command.hasPut() || command.hasReleaseLock())
+                .hasSize(2_001)
+                .last()
+                .matches(Command::hasReleaseLock);
+    }
+
+    @Test
+    void theCloseCompletesAcceptedCommandsForOneRequestTimeout() {
+        Session session = open();
+        LockGrant lock = done(session.locks().acquireAsync("lock", Duration.ofMinutes(1), Duration.ZERO))
+                .orElseThrow();
+        bulkMillis = 1_500;
+        List<CompletableFuture<Long>> puts = put(session.keyValues(), 3_000);
+
+        CompletableFuture<Void> closed = session.closeAsync();
+        assertThat(done(session.locks().renewAsync(lock.id(), Duration.ofMinutes(1))))
+                .as("the lock of the writes")
+                .isPresent();
+        done(closed);
+        time.advance(5_000);
+
+        assertThat(puts.subList(0, 3 * 512)).allMatch(put -> put.getNow(0L) > 0);
+        assertThatThrownBy(puts.get(3 * 512)::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(puts.get(2_999)::join).hasMessageContaining("is closed");
+        assertThat(cluster.commands()).anyMatch(Command::hasCloseSession);
     }
 
     @Test
@@ -168,7 +194,7 @@ class BackpressureTest {
         upkeepMillis = 100;
         CompletableFuture<Long> unused = session.services().registerAsync(ServiceInstance.of("shop", "a", "host", 1));
         CompletableFuture<Boolean> deregistered = session.services().deregisterAsync("shop", "a");
-        done(session.engine().released());
+        done(session.engine().end(false));
         assertThat(cluster.commands()).anyMatch(Command::hasDeregisterService);
         assertThat(done(deregistered)).isTrue();
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A read times out by itself, and later than the request timeout if it is in a queue that moves. Its caller must not give up before. */
 class BlockingReadTest {
-    private final ManualServer server = new ManualServer();
+    private final ManualServer server = new ManualServer(new ManualTimer());
 
     /** A blocked caller checks that the timer runs, each time after the request timeout. The response comes with the second check. */
     private final ManualTimer runtime = new ManualTimer() {

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.StateLimit;
-import io.balsa.statemachine.client.features.DetachedLeases;
+import io.balsa.statemachine.client.engine.Holders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -180,7 +180,7 @@ class DetachedLeasesTest {
                 .hasCauseInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("belongs to a session");
         // Misspelled, so that it looks like a lease of this class.
-        LockId wrong = new LockId("owned", own.session(), DetachedLeases.HOLDER, own.token());
+        LockId wrong = new LockId("owned", own.session(), Holders.OLDER_DETACHED, own.token());
         assertThat(first.renewLockAsync(wrong).join()).isEmpty();
         assertThat(first.releaseLockAsync(wrong).join()).isFalse();
 

@@ -4,22 +4,33 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.proto.Result;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A server whose answers the test gives. Its client has a timer that never fires, and so no timeouts. */
+/** A server whose answers the test gives. Its client uses the clock of the test, and never gives up an attempt. */
 final class ManualServer implements Timer {
+    private final ManualTimer time;
     private final List<CompletableFuture<ClientResponse>> sent = new ArrayList<>();
+
+    private Optional<ClientResponse> rejection = Optional.empty();
+
+    ManualServer(ManualTimer time) {
+        this.time = time;
+    }
 
     RaftClient client() {
         return RaftClient.builder()
                 .service("server:1", request -> {
                     CompletableFuture<ClientResponse> answer = new CompletableFuture<>();
                     sent.add(answer);
+                    rejection.ifPresent(answer::complete);
                     return answer;
                 })
                 .executor(Runnable::run)
+                .attemptTimeout(Duration.ofDays(1))
                 .timer(this)
                 .build();
     }
@@ -29,6 +40,12 @@ final class ManualServer implements Timer {
         return sent;
     }
 
+    /** Responds to all requests, including later ones. */
+    void rejectAll(ClientResponse response) {
+        rejection = Optional.of(response);
+        List.copyOf(sent).forEach(request -> request.complete(response));
+    }
+
     void answer(int request, Result.Builder result) {
         sent.get(request)
                 .complete(new ClientResponse.Applied(request + 1, result.build().toByteArray()));
@@ -36,12 +53,12 @@ final class ManualServer implements Timer {
 
     @Override
     public long nanoTime() {
-        return 1;
+        return time.nanoTime();
     }
 
     @Override
     public Runnable schedule(long delayNanos, Runnable task) {
-        return () -> {};
+        return time.schedule(delayNanos, task);
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.balsa.statemachine.session;
 
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.client.engine.Loop;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +29,12 @@ public class ManualTimer implements SessionRuntime {
     public long elapsedNanos(long earlierNanos, long laterNanos) {
         boolean between = earlierNanos < wokenNanos && wokenNanos <= laterNanos;
         return laterNanos - earlierNanos + (between ? suspendedNanos : 0);
+    }
+
+    /** A loop with the timers of this clock. */
+    public Loop newLoop() {
+        RaftClient client = RaftClient.builder().addresses(List.of("unused:1")).build();
+        return Dispatcher.of(client).loop().with(this::schedule);
     }
 
     /** Suspends the machine: its clock stands still, and so do its tasks. */

@@ -82,8 +82,7 @@ class SessionFaultsTest {
                 .ttl(Duration.ofSeconds(2))
                 .keepAlive(false)
                 .build();
-        try (Session session =
-                ClientSession.open(client, () -> {}, options, new SessionThreads(frozen, Optional.empty()))) {
+        try (Session session = ClientSession.open(client, () -> {}, options, new SessionThreads(frozen, client))) {
             session.services().register(ServiceInstance.of("expired", "a", "host", 1));
             awaitThat(() -> other.services().discover("expired").services().isEmpty());
             assertThat(session.state()).isEqualTo(SessionState.CONNECTED);

@@ -19,7 +19,7 @@ class SessionOpenerTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     private final ManualTimer runtime = new ManualTimer();
-    private final ManualServer server = new ManualServer();
+    private final ManualServer server = new ManualServer(new ManualTimer());
     private final List<CompletableFuture<ClientResponse>> sent = server.sent();
 
     @AutoClose

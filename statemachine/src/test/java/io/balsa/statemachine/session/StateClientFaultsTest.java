@@ -95,17 +95,18 @@ class StateClientFaultsTest {
     }
 
     @Test
-    void closingEndsAWriteThatIsUnderWay() {
+    void closingWaitsForAWriteInFlightUntilTheRequestTimeout() {
+        ClientSession session = ClientSession.onDemand(cluster.client(), () -> {}, SessionOptions.defaults(), time);
         cluster.losesAnswers(true);
-        CompletableFuture<?> write = client.keyValues().putAsync("key", new byte[1]);
+        CompletableFuture<?> write = session.keyValues().putAsync("key", new byte[1]);
 
-        client.close();
+        CompletableFuture<Void> closed = session.closeAsync();
         time.advance(1);
+        assertThat(List.of(write, closed)).noneMatch(CompletableFuture::isDone);
+        time.advanceUntil(closed::isDone, LONGEST_REQUEST_MILLIS);
 
-        assertThat(write).isCompletedExceptionally();
-        assertThatThrownBy(write::join)
-                .hasCauseInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("the client was closed");
+        assertThat(closed).isCompleted();
+        assertThatThrownBy(() -> write.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
     }
 
     @Test

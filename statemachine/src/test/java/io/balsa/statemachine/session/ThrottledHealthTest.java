@@ -3,7 +3,6 @@ package io.balsa.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.statemachine.client.engine.Loop;
 import io.balsa.statemachine.client.features.ThrottledHealth;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +22,7 @@ class ThrottledHealthTest {
     private CompletableFuture<Long> outcome = CompletableFuture.completedFuture(1L);
 
     private final ThrottledHealth health = new ThrottledHealth(
-            new Loop(timer),
+            timer.newLoop(),
             timer,
             instance -> {
                 written.add(instance.status());
@@ -103,7 +102,7 @@ class ThrottledHealthTest {
     @Test
     void anIntervalIsPositive() {
         assertThatThrownBy(() -> new ThrottledHealth(
-                        new Loop(timer), timer, instance -> outcome, closed::add, HEALTHY, Duration.ZERO))
+                        timer.newLoop(), timer, instance -> outcome, closed::add, HEALTHY, Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("at least 1 ms");
     }

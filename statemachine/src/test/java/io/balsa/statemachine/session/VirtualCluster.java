@@ -9,8 +9,10 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.FormerState;
 import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.UseFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -96,6 +98,15 @@ final class VirtualCluster implements RaftService {
     void wipe() {
         machine = new CoordinationStateMachine();
         lastIndex = 0;
+    }
+
+    /** Does what the leader of a new or upgraded cluster does before its first command. */
+    void useNewestFormat(long generation) {
+        executeAgain(Command.newBuilder()
+                .setVersion(FormatVersions.COMMAND)
+                .setUseFormat(
+                        UseFormat.newBuilder().setFormat(FormatVersions.COMMAND).setGeneration(generation))
+                .build());
     }
 
     /** The present state. */

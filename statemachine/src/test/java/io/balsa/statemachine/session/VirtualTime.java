@@ -3,6 +3,7 @@ package io.balsa.statemachine.session;
 import io.balsa.raft.client.Timer;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,6 +29,15 @@ final class VirtualTime implements SessionRuntime {
     private int nonces;
     private int readingsUntilPause;
     private long pauseNanos;
+
+    /** Moves the clock until a future is complete, and returns its value. */
+    <T> T await(CompletableFuture<T> future) {
+        advanceUntil(future::isDone, 60_000);
+        if (!future.isDone()) {
+            throw new AssertionError("the future is incomplete after a minute");
+        }
+        return future.join();
+    }
 
     /** Moves the clock, and runs the tasks that become due. */
     void advance(long millis) {

@@ -5,9 +5,13 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.CommandWindow;
+import io.balsa.raft.client.engine.Entrant;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.operation.SessionCheck;
 import io.balsa.statemachine.proto.CloseSession;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
@@ -22,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One session at the cluster: its liveness, its commands, and everything that ends with it. Owned by the loop; its id and liveness can be read, and
@@ -34,11 +40,17 @@ public final class ClusterSession {
     /** The time in which a command of the application may carry that acknowledgement. */
     private static final long ACKNOWLEDGEMENT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    private static final long INSIST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterSession.class);
+
     private final Engine engine;
     private final long id;
     private final ByteString nonce;
+    private final int check;
+
     private final SessionLiveness liveness;
-    private final CommandWindow<Sending> window;
+    private final CommandWindow window;
     private final Dependents dependents;
     private long aliveIndex;
     private long lastLargeResult;
@@ -54,6 +66,8 @@ public final class ClusterSession {
         this.engine = engine;
         this.id = opened.id();
         this.nonce = opened.nonce();
+        this.check = SessionCheck.of(nonce);
+
         this.aliveIndex = opened.index();
         this.liveness = new SessionLiveness(
                 engine.loop(),
@@ -63,7 +77,10 @@ public final class ClusterSession {
                 engine.options().keepAlive(),
                 this::keepAlive,
                 state -> onState.accept(this, state));
-        this.window = new CommandWindow<>(CommandWindow.Limits.of(opened.maxResults()), this::isOver, engine::newQueue);
+        this.window = engine.newWindow(
+                CommandWindow.Limits.of(opened.maxResults()),
+                opened.generation() == 0 ? CommandWindow.Guarantee.ONCE : CommandWindow.Guarantee.IN_ORDER,
+                this::isOver);
         this.dependents = new Dependents(engine.loop(), this::isOver);
     }
 
@@ -98,7 +115,7 @@ public final class ClusterSession {
         return liveness;
     }
 
-    CommandWindow<Sending> window() {
+    CommandWindow window() {
         return window;
     }
 
@@ -110,7 +127,6 @@ public final class ClusterSession {
     /**
      * Sends a command in this session, after those that are queued.
      *
-     * @param retry not {@link Retry#ONCE}: a session recognizes duplicates
      * @param isWanted asked once, just before the command is first sent. If not, it fails as not applied
      */
     public CompletableFuture<Outcome> send(Operation operation, Retry retry, BooleanSupplier isWanted) {
@@ -122,27 +138,47 @@ public final class ClusterSession {
     /** Sends a command until it is applied or this session ends, even if the cluster rejects it at a limit. */
     public void insist(Operation operation) {
         engine.loop().when(send(operation, Retry.UNTIL_RESPONSE), (outcome, failure) -> {
-            if (failure instanceof NotAppliedException && !(failure instanceof InvalidRequestException) && !isOver()) {
+            if (failure != null && !(failure instanceof InvalidRequestException) && !isOver()) {
                 // The rejection is stored under the old number, so it needs a new one.
-                engine.loop().schedule(Sending.RETRIES.firstNanos(), () -> insist(operation));
+                engine.loop().schedule(INSIST_NANOS, () -> insist(operation));
             }
         });
     }
 
-    /** The bytes of a command of this session. They acknowledge the results that the client has. */
-    byte[] encode(Command.Builder command, long sequence) {
-        sentAcknowledgement = Math.min(window.acknowledged(), sequence - 1);
-        return Proposer.encode(command, id, sequence, sentAcknowledgement);
+    /** A command that only renews the session, and takes its number. */
+    static Command.Builder noOp() {
+        return Command.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance());
+    }
+
+    /** The bytes of a command of this session; see {@link Entrant#encode}. */
+    byte[] encode(Command.Builder command, long sequence, long after, long acknowledged) {
+        sentAcknowledgement = acknowledged;
+        if (after == Entrant.UNORDERED) {
+            command.clearAfter();
+        } else {
+            command.setAfter(after);
+        }
+        return Proposer.encode(command.setSessionCheck(check), id, sequence, acknowledged);
+    }
+
+    private void expiredAtCluster(Error error) {
+        if (!isOver() && error.getMessage().equals(SessionCheck.OF_ANOTHER_CLIENT)) {
+            LOG.warn(
+                    "the id of session {} belongs to another client now: the cluster has lost its data, and was set up again",
+                    id);
+            aliveIndex = 0;
+        }
+        liveness.expired();
     }
 
     /** Learns from the response to a command that was first sent at the given time. */
     void responded(long sequence, ClientResponse.Applied applied, Result result, long sentNanos) {
-        engine.reads().seen(applied.index());
         if (!result.hasError()) {
             renewed(applied.index(), sentNanos);
         } else if (result.getError().getCode() == Error.Code.SESSION_EXPIRED) {
-            liveness.expired();
+            expiredAtCluster(result.getError());
         }
+        engine.seen().seen(applied.index());
         if (applied.result().length > SMALL_RESULT_BYTES) {
             lastLargeResult = Math.max(lastLargeResult, sequence);
         }
@@ -174,10 +210,9 @@ public final class ClusterSession {
         Loop loop = engine.loop();
         long sequence = window.numberOfKeepAlive();
         long sentNanos = engine.runtime().nanoTime();
-        byte[] command = encode(Command.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance()), sequence);
+        byte[] command = encode(noOp(), sequence, Entrant.UNORDERED, Math.min(window.acknowledged(), sequence - 1));
         Duration ttl = engine.options().ttl();
-        CompletableFuture<ClientResponse.Applied> call =
-                engine.proposer().propose(command, true, Retry.UNTIL_TIMEOUT, ttl);
+        CompletableFuture<ClientResponse.Applied> call = engine.proposer().propose(command, true, ttl);
         Dependents.Dependent untilEnd = () -> engine.proposer().giveUp(call, end());
         dependents.add(untilEnd);
 
@@ -202,16 +237,19 @@ public final class ClusterSession {
     }
 
     private void keptAlive(ClientResponse.Applied applied, long sentNanos) {
-        engine.reads().seen(applied.index());
-        Result result = Wire.result(applied.result(), "keep session " + id + " alive");
+        Result result = Wire.resultOrNull(applied.result());
+        if (result == null) {
+            return;
+        }
         Error.Code error = result.getError().getCode();
         // Later commands acknowledge its number without waiting for it. The cluster renews the session before it looks
         // at the number.
         if (!result.hasError() || error == Error.Code.ALREADY_ACKNOWLEDGED) {
             renewed(applied.index(), sentNanos);
         } else if (error == Error.Code.SESSION_EXPIRED) {
-            liveness.expired();
+            expiredAtCluster(result.getError());
         }
+        engine.seen().seen(applied.index());
     }
 
     /**
@@ -221,7 +259,8 @@ public final class ClusterSession {
      */
     CompletableFuture<?> closeAtCluster() {
         Operation operation = Operation.upkeep(
-                "close session " + id, command -> command.setCloseSession(CloseSession.getDefaultInstance()));
+                "close session " + id, command -> command.setCloseSession(CloseSession.getDefaultInstance())
+                        .setSessionCheck(check));
         long acknowledged = window.acknowledged();
         Duration timeout = engine.options().requestTimeout();
         return engine.loop()
@@ -241,8 +280,15 @@ public final class ClusterSession {
 
     /** Notifies its commands and dependents that it is over. */
     void endAll() {
-        window.end();
+        window.end(end());
         dependents.endAll();
+    }
+
+    /** Fails its commands, and restarts its keep-alives; see {@link Loop#onFailure}. */
+    void repair() {
+        window.end(Engine.REPAIRED);
+        isAcknowledgementScheduled = false;
+        liveness.repair();
     }
 
     /** Whether it is lost or closed. */

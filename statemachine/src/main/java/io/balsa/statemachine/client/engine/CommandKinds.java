@@ -1,5 +1,6 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.engine.Entrant;
 import io.balsa.statemachine.operation.OperationTraits;
 import io.balsa.statemachine.proto.Action;
 import io.balsa.statemachine.proto.Command;
@@ -17,9 +18,24 @@ final class CommandKinds {
                 && !command.hasCommitParts();
     }
 
-    /** Whether it may wait for a transaction over several groups. A step of such a transaction may not, since others would wait for it in turn. */
-    static boolean mayWaitForTransaction(Command.Builder command) {
-        return !command.hasPreparePart() && !command.hasCommitParts();
+    /** A step of a transaction over several groups never waits for another such transaction, since that one may be waiting for it. */
+    static Entrant.Rank rankOf(Operation operation, Command.Builder command) {
+        if (operation.isUpkeep()) {
+            return operation.isGivingBack() ? Entrant.Rank.RELEASE : Entrant.Rank.RENEWAL;
+        }
+        if (command.hasPreparePart() || command.hasCommitParts()) {
+            return Entrant.Rank.UNBLOCKING;
+        }
+        return command.hasAcquireLock() ? Entrant.Rank.REQUEST : Entrant.Rank.WRITE;
+    }
+
+    static boolean hasConditions(Command.Builder command) {
+        return command.getCompareAndSet().hasRevision() || command.getTransact().getConditionsCount() > 0;
+    }
+
+    /** Whether its result can't be told from that of {@link ClusterSession#noOp}. */
+    static boolean hasResultOfNoOp(Command.Builder command) {
+        return command.hasForgetTransactions();
     }
 
     static boolean endsWithSession(Command.Builder command) {

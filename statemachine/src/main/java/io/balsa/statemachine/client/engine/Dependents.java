@@ -1,5 +1,6 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.engine.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,9 @@ public final class Dependents {
 
         /** Called when the session at the cluster is lost and another one follows. For those that go on then. */
         default void sessionLost() {}
+
+        /** Called after a task of the client has failed, which may have been this one's. It starts over, or fails. */
+        default void repair() {}
     }
 
     private final Loop loop;

@@ -91,6 +91,11 @@ public final class EarlyRead<T> implements SessionSuccession.Waiter, Dependents.
     }
 
     @Override
+    public void repair() {
+        givenUp();
+    }
+
+    @Override
     public void sessionEnded() {
         result.completeExceptionally(engine.closed(what));
     }

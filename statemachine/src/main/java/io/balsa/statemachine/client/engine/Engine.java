@@ -1,9 +1,13 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.CallTracing;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.CommandWindow;
+import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.proto.Answer;
@@ -18,24 +22,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the features of one client share: its loop, its sessions at the cluster, its commands and its reads. Requests may begin on any thread, and
  * their futures complete in the loop.
  */
 public final class Engine {
+    /** Why calls fail in a {@linkplain Loop#onFailure repair}. */
+    public static final String REPAIRED = "a task of the client has failed, as its log shows";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
     private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final boolean opensOnDemand;
     private final SessionOptions options;
     private final SessionRuntime runtime;
+    private final Dispatcher dispatcher;
     private final Loop loop;
+    private final Unfinished unfinished;
     private final Proposer proposer;
+    private final SeenLog seen;
     private final SessionReads reads;
     private final ParkedQueries parked;
     private final SessionSuccession sessions;
@@ -43,11 +57,16 @@ public final class Engine {
     private final StateListeners listeners;
     private final Dependents dependents;
     private final WaitLimit waits = new WaitLimit();
-    private final AtomicLong lastHolder = new AtomicLong();
+    private final Holders holders;
     /** Set by the caller of {@code close}. Requests that were enqueued before it are still sent. */
     private final AtomicBoolean ended = new AtomicBoolean();
     /** Set when the loop has come to the close. */
     private boolean hasEnded;
+
+    /** Written only by the loop. */
+    private volatile int repairs;
+
+    private Runnable removeRepair = () -> {};
 
     /**
      * Creates a client, which does nothing until it is {@linkplain #start started}.
@@ -65,9 +84,13 @@ public final class Engine {
         this.opensOnDemand = opensOnDemand;
         this.options = options;
         this.runtime = runtime;
-        this.loop = new Loop(runtime);
+        this.holders = new Holders(opened.nonce());
+        this.dispatcher = Dispatcher.of(client);
+        this.loop = dispatcher.loop().with(runtime::schedule);
+        this.unfinished = new Unfinished(loop);
         this.proposer = new Proposer(client, runtime);
         this.dependents = new Dependents(loop, this::hasEnded);
+        this.seen = new SeenLog(() -> sessions().endWithTheirCluster());
         this.reads = new SessionReads(this, client, !opensOnDemand);
         this.parked = new ParkedQueries(this, client);
         this.listeners = new StateListeners(loop, runtime.events());
@@ -82,11 +105,29 @@ public final class Engine {
      */
     public void start(BiFunction<ClusterSession, Set<Long>, CompletableFuture<?>> restore) {
         loop.run(() -> {
+            removeRepair = loop.onFailure(failure -> repair());
             sessions.start(restore);
             if (!opensOnDemand && !sessions.wasOpen()) {
                 sessions.reopen();
             }
         });
+    }
+
+    /** The session and its locks survive, if its time allows. Calls and waits fail, and watches resume from their cursors. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the loop writes it.
+    private void repair() {
+        repairs++;
+        commands.withoutSession().end(REPAIRED);
+        sessions.repair();
+        reads.repair();
+        unfinished.abandonAll();
+        parked.repair();
+        dependents.all().forEach(Dependents.Dependent::repair);
+    }
+
+    /** How often the client has repaired itself. */
+    int repairs() {
+        return repairs;
     }
 
     /** Runs a task in the loop, in the trace of the caller. */
@@ -97,8 +138,8 @@ public final class Engine {
 
     /** Starts a request in the loop, in the trace of the caller. */
     public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
-        if (loop.inLoop()) {
-            return Futures.begin(request);
+        if (loop.inLoop() || options.tracing() == CallTracing.NONE) {
+            return loop.call(request);
         }
         CompletableFuture<T> result = new CompletableFuture<>();
         enqueue(() -> Futures.pass(request, result));
@@ -118,8 +159,20 @@ public final class Engine {
         return reads;
     }
 
-    <T extends CallQueue.Entry> CallQueue<T> newQueue() {
-        return new CallQueue<>(loop, runtime, options.requestTimeout());
+    SeenLog seen() {
+        return seen;
+    }
+
+    Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    Unfinished unfinished() {
+        return unfinished;
+    }
+
+    CommandWindow newWindow(CommandWindow.Limits limits, CommandWindow.Guarantee guarantee, BooleanSupplier isOver) {
+        return new CommandWindow(dispatcher, limits, guarantee, options.requestTimeout(), isOver);
     }
 
     /** The loop that owns the state of this client. */
@@ -145,7 +198,7 @@ public final class Engine {
     }
 
     public long lastSeenIndex() {
-        return reads.seenIndex();
+        return seen.index();
     }
 
     /** Rejects all further requests. Returns true only for the first call. */
@@ -163,28 +216,48 @@ public final class Engine {
         return hasEnded;
     }
 
-    /** Completed when the releases of this client have their responses, or have failed. */
-    public CompletableFuture<Void> released() {
-        return loop.call(commands::released);
-    }
-
     /**
-     * Ends everything that depends on the client, after {@link #markClosed}.
+     * Completes the accepted commands, for at most the request timeout, and then ends everything that depends on the client. Called after {@link
+     * #markClosed}.
      *
      * @param atTheCluster whether to end the session there too; otherwise it expires
      * @return completed normally when that is done or has failed
      */
     public CompletableFuture<?> end(boolean atTheCluster) {
         return call(() -> {
-            hasEnded = true;
-            CompletableFuture<?> end = sessions.close(atTheCluster);
-            commands.withoutSession().end();
-            reads.end();
-            dependents.endAll();
-            listeners.announce(SessionState.CLOSED);
-            // After the tasks that fail the commands which were cut off.
-            return loop.adopt(end);
+            // An application must be able to stop while its cluster is away.
+            if (!opensOnDemand && sessions.present().isOver()) {
+                return endNow(atTheCluster);
+            }
+            CompletableFuture<Void> drained = unfinished.drained();
+            Runnable cancelTimeout =
+                    loop.schedule(Durations.toNanos(options.requestTimeout()), () -> drained.complete(null));
+            return drained.thenCompose(done -> {
+                cancelTimeout.run();
+                return endNow(atTheCluster);
+            });
         });
+    }
+
+    private CompletableFuture<Object> endNow(boolean atTheCluster) {
+        int abandoned = unfinished.delayingClose();
+        if (abandoned > 0) {
+            LOG.warn(
+                    "session {} is closed with {} unfinished calls, which the cluster can't complete within the request timeout of {};"
+                            + " their futures say whether they may have been applied",
+                    id(),
+                    abandoned,
+                    options.requestTimeout());
+        }
+        hasEnded = true;
+        CompletableFuture<?> end = sessions.close(atTheCluster);
+        commands.withoutSession().end("the client was closed");
+        reads.end();
+        dependents.endAll();
+        listeners.announce(SessionState.CLOSED);
+        removeRepair.run();
+        // After the tasks that fail the commands which were cut off.
+        return loop.adopt(end).thenApply(ended -> ended);
     }
 
     public Sender commands() {
@@ -212,7 +285,7 @@ public final class Engine {
 
     /** The next unused holder number of a lock. */
     public long nextLockHolder() {
-        return lastHolder.incrementAndGet();
+        return holders.next();
     }
 
     /** The limit of waits in this session. */
@@ -228,14 +301,19 @@ public final class Engine {
         return Durations.toNanos(options.requestTimeout()) + LAST_ANSWER_NANOS;
     }
 
-    /** See {@link SessionReads#history}. */
+    /** See {@link SeenLog#history}. */
     public int history() {
-        return reads.history();
+        return seen.history();
     }
 
     /** A future for a caller. Its continuations run on the callback thread of the session. */
     public <T> CompletableFuture<T> deliver(CompletableFuture<T> internal) {
-        return Futures.handOver(internal, runtime.callbacks());
+        return deliver(internal, Function.identity());
+    }
+
+    /** Like {@link #deliver(CompletableFuture)}, with the caller's form of the value. */
+    public <T, R> CompletableFuture<R> deliver(CompletableFuture<T> internal, Function<T, R> mapping) {
+        return loop.deliver(internal, mapping, runtime.callbacks());
     }
 
     /** Reads the present state. {@code SESSION} reads see everything that this session has seen. */

@@ -21,6 +21,8 @@ final class Lane implements SessionRuntime.WatchExecutor {
     /** Includes the running task. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
+    private final Runnable turn = this::turn;
+
     private volatile boolean isClosed;
 
     @Override
@@ -28,7 +30,7 @@ final class Lane implements SessionRuntime.WatchExecutor {
         if (!isClosed) {
             tasks.add(task);
             if (unfinished.getAndIncrement() == 0) {
-                POOL.execute(this::turn);
+                POOL.execute(turn);
             }
         }
     }
@@ -47,7 +49,7 @@ final class Lane implements SessionRuntime.WatchExecutor {
             }
         } finally {
             if (hasMore) {
-                POOL.execute(this::turn);
+                POOL.execute(turn);
             }
         }
     }

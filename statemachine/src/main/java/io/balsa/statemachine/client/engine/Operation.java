@@ -1,5 +1,6 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.engine.CommandWindow;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
  * @param fill adds the operation to the command
  * @param isUpkeep whether it keeps the session or a lock alive, or only gives something back. Such commands have their own
  *     limits in client and servers
- * @param isGivingBack whether it only gives something back. A session that is detached waits for its answer
+ * @param isGivingBack whether it only releases something. Such upkeep keeps its place in the order, and any other overtakes
  * @param valueBytes the size of its value, which counts for {@link Capacity} and {@link CommandWindow}; 0 for small commands
  */
 public record Operation(

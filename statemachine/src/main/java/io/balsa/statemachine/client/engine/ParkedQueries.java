@@ -2,6 +2,7 @@ package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.port.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,8 +43,11 @@ public final class ParkedQueries {
     private final RaftClient client;
     private final Set<ParkedQuery> watches = new LinkedHashSet<>();
     private final Queue<CompletableFuture<Void>> retries = new ArrayDeque<>();
-    private boolean isProbing;
-    private boolean isBackingOff;
+
+    // Each is null while its timer does not run.
+    private Runnable cancelProbe;
+    private Runnable cancelBackoff;
+
     private int backoffs;
     private long avoidFollowersUntilNanos;
     private long nextWarningNanos;
@@ -83,10 +87,9 @@ public final class ParkedQueries {
     }
 
     private void scheduleRetries() {
-        if (!isBackingOff && !retries.isEmpty()) {
-            isBackingOff = true;
-            engine.loop().schedule(BACKOFF.delayNanos(backoffs++), () -> {
-                isBackingOff = false;
+        if (cancelBackoff == null && !retries.isEmpty()) {
+            cancelBackoff = engine.loop().schedule(BACKOFF.delayNanos(backoffs++), () -> {
+                cancelBackoff = null;
                 release(RETRIES_PER_BACKOFF);
                 scheduleRetries();
             });
@@ -133,10 +136,26 @@ public final class ParkedQueries {
 
     void add(ParkedQuery watch) {
         watches.add(watch);
-        if (!isProbing) {
-            isProbing = true;
-            engine.loop().schedule(PROBE_NANOS, this::probe);
+        if (cancelProbe == null) {
+            scheduleProbe();
         }
+    }
+
+    private void scheduleProbe() {
+        if (cancelProbe != null) {
+            cancelProbe.run();
+        }
+        cancelProbe = engine.loop().schedule(PROBE_NANOS, this::probe);
+    }
+
+    /** Restarts the timers; see {@link Loop#onFailure}. */
+    void repair() {
+        if (cancelBackoff != null) {
+            cancelBackoff.run();
+            cancelBackoff = null;
+        }
+        scheduleRetries();
+        scheduleProbe();
     }
 
     void remove(ParkedQuery watch) {
@@ -144,8 +163,8 @@ public final class ParkedQueries {
     }
 
     private void probe() {
-        isProbing = !watches.isEmpty();
-        if (!isProbing) {
+        if (watches.isEmpty()) {
+            cancelProbe = null;
             return;
         }
         long askedNanos = engine.runtime().nanoTime();
@@ -157,7 +176,7 @@ public final class ParkedQueries {
                 checkServers(earlier, leaderIndex, askedNanos);
                 release(retries.size());
             }
-            engine.loop().schedule(PROBE_NANOS, this::probe);
+            scheduleProbe();
         });
     }
 

@@ -2,8 +2,10 @@ package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.wire.Failures;
@@ -143,6 +145,9 @@ public final class ParkedQuery {
         if (answer.hasError()) {
             throw Failures.ofRefusal(what, answer.getError());
         }
+        if (answer.getGeneration() != 0) {
+            engine.loop().execute(() -> engine.reads().noteGeneration(answer, what));
+        }
         return answer;
     }
 
@@ -156,7 +161,7 @@ public final class ParkedQuery {
             if (follower != null) {
                 engine.parked().add(this);
             }
-            result.whenComplete((answer, failure) -> engine.loop().run(this::stop));
+            engine.loop().follow(result, (answer, failure) -> engine.loop().run(this::stop));
             send();
         });
         return result;
@@ -182,6 +187,10 @@ public final class ParkedQuery {
         if (result.isDone()) {
             return;
         }
+        if (history != engine.history()) {
+            logReplaced();
+            return;
+        }
         sentNanos = engine.runtime().nanoTime();
         heardNanos = sentNanos;
         long restNanos = totalNanos - (sentNanos - startNanos);
@@ -194,9 +203,10 @@ public final class ParkedQuery {
         ReadConsistency consistency = isAtLeader ? ReadConsistency.LINEARIZABLE : ReadConsistency.SESSION;
         Duration timeout = Durations.atLeastOneMilli(
                 Duration.ofNanos(Math.min(isIdleRequest ? IDLE_NANOS : pollNanos, restNanos)));
+        byte[] bytes = Wire.inGeneration(query, engine.seen().generation());
         trace.execute(() -> call = follower == null
-                ? client.await(consistency, minIndex, query, timeout)
-                : client.watch(consistency, minIndex, query, timeout, this::push));
+                ? client.await(consistency, minIndex, bytes, timeout)
+                : client.watch(consistency, minIndex, bytes, timeout, this::push));
         CompletableFuture<Optional<ClientResponse.Answer>> sent = call;
         engine.loop().when(sent, (response, failure) -> {
             if (call == sent) {
@@ -206,7 +216,27 @@ public final class ParkedQuery {
         });
     }
 
+    /** What the query names is from a former log. */
+    private void logReplaced() {
+        if (follower == null) {
+            result.completeExceptionally(
+                    new NotAppliedException(what + " has ended: the cluster was set up again or restored"));
+        } else {
+            follower.logReplaced();
+        }
+    }
+
     private boolean push(ClientResponse.Answer response) {
+        try {
+            return offer(response);
+        } catch (RuntimeException | java.lang.Error defect) {
+            isRejecting = true;
+            engine.loop().failed(defect);
+            return false;
+        }
+    }
+
+    private boolean offer(ClientResponse.Answer response) {
         boolean isFirst = !hasResponses;
         hasResponses = true;
         heardNanos = engine.runtime().nanoTime();
@@ -218,7 +248,7 @@ public final class ParkedQuery {
         }
         engine.loop().execute(() -> {
             // First, so that the reads of a listener see what it was told.
-            engine.reads().sawParked(response.appliedIndex());
+            engine.seen().read(response.appliedIndex());
             if (isFirst) {
                 engine.parked().served();
             }
@@ -251,11 +281,14 @@ public final class ParkedQuery {
     private void answered(ClientResponse.Answer response) {
         Answer answer;
         try {
-            engine.reads().sawParked(response.appliedIndex());
             answer = Wire.answer(response.answer(), what);
         } catch (RequestException unreadable) {
             failed(unreadable, false);
             return;
+        }
+        engine.reads().noteGeneration(answer, what);
+        if (!SessionReads.isOfOtherGeneration(answer)) {
+            engine.seen().read(response.appliedIndex());
         }
         if (answer.hasError()) {
             failed(
@@ -290,7 +323,7 @@ public final class ParkedQuery {
             engine.loop().schedule(WAIT_RETRY_NANOS - engine.runtime().nanosSince(sentNanos), this::send);
         } else {
             retryTurn = engine.parked().backOff();
-            retryTurn.thenRun(this::send);
+            engine.loop().follow(retryTurn, (due, cancelled) -> send());
         }
     }
 

@@ -2,6 +2,9 @@ package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.engine.CommandWindow;
+import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.client.engine.ProposeCall;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.client.wire.Wire;
@@ -10,13 +13,13 @@ import io.balsa.statemachine.session.SessionRuntime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The one place where commands are encoded and passed to the Raft client. It has no state. */
+/** Encodes commands, and sends those that pass through no {@link CommandWindow}. It has no state. */
 public final class Proposer {
-    private final RaftClient client;
+    private final Dispatcher dispatcher;
     private final SessionRuntime runtime;
 
     public Proposer(RaftClient client, SessionRuntime runtime) {
-        this.client = client;
+        this.dispatcher = Dispatcher.of(client);
         this.runtime = runtime;
     }
 
@@ -37,18 +40,15 @@ public final class Proposer {
                 .toByteArray();
     }
 
-    /** Makes one call, which tries one server after the other until its timeout. */
-    CompletableFuture<ClientResponse.Applied> propose(byte[] command, boolean isUpkeep, Retry retry, Duration timeout) {
-        Duration bounded = Durations.atLeastOneMilli(timeout);
-        // The client sends upkeep again even if a server may have applied it.
-        return isUpkeep && retry != Retry.ONCE
-                ? client.proposeUpkeep(command, bounded)
-                : client.propose(command, bounded, retry != Retry.ONCE);
+    /** Makes one call past the window, which tries one server after the other until its timeout. */
+    CompletableFuture<ClientResponse.Applied> propose(byte[] command, boolean isUpkeep, Duration timeout) {
+        long timeoutNanos = Durations.toNanos(Durations.atLeastOneMilli(timeout));
+        return dispatcher.submit(new ProposeCall(dispatcher, command, timeoutNanos, true, isUpkeep));
     }
 
     /** Ends a call before its timeout. It then fails with what the client knows about its attempts. */
     void giveUp(CompletableFuture<ClientResponse.Applied> call, String reason) {
-        client.giveUp(call, reason);
+        dispatcher.giveUp(call, reason);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class Proposer {
             Operation operation, long session, long sequence, long acknowledged, Duration timeout) {
         long sentNanos = runtime.nanoTime();
         byte[] command = encode(operation.build(), session, sequence, acknowledged);
-        return propose(command, operation.isUpkeep(), Retry.UNTIL_TIMEOUT, timeout)
+        return propose(command, operation.isUpkeep(), timeout)
                 .thenApply(applied -> new Outcome(
                         applied.index(), Wire.result(applied.result(), operation.what()), sentNanos, session));
     }

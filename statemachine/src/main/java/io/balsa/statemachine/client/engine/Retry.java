@@ -1,9 +1,8 @@
 package io.balsa.statemachine.client.engine;
 
-/** For how long a command is sent again. Each policy ends with the command's session. */
+/** For how long a command is sent again. Each policy ends with the command's session, and with a rejection. */
 public enum Retry {
-    /** Only while no server can have applied it. For commands without a session, whose duplicates the cluster can't recognize. */
-    ONCE,
+
     /** Until the request timeout. After that its outcome may be unknown. */
     UNTIL_TIMEOUT,
     /** Until its outcome is known. It fails with the request timeout only if it was certainly not applied. */

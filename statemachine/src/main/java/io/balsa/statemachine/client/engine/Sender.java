@@ -5,6 +5,8 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.client.engine.CallQueue;
+import io.balsa.raft.client.engine.CommandWindow;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.proto.Command;
@@ -32,14 +34,12 @@ public final class Sender {
     private final Capacity capacity = new Capacity("commands");
     private final Capacity upkeepCapacity = new Capacity("renewals and releases");
     // Owned by the loop.
-    private final CommandWindow<Sending> withoutSession;
-    private int releases;
-    private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+    private final CommandWindow withoutSession;
 
     Sender(Engine engine) {
         this.engine = engine;
         this.withoutSession =
-                new CommandWindow<>(CommandWindow.Limits.WITHOUT_SESSION, engine::hasEnded, engine::newQueue);
+                engine.newWindow(CommandWindow.Limits.WITHOUT_SESSION, CommandWindow.Guarantee.NONE, engine::hasEnded);
     }
 
     /** Sends a command until the request timeout. It is rejected at once if the commands that are not complete exceed their {@link Capacity}. */
@@ -88,7 +88,7 @@ public final class Sender {
     /** @param charged null if the command needs no capacity */
     private CompletableFuture<Outcome> submit(Operation operation, Capacity charged) {
         Command.Builder command = operation.build();
-        Optional<? extends RequestException> rejection = rejection(operation.what(), command);
+        Optional<? extends RequestException> rejection = rejection(operation, command);
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(rejection.get());
         }
@@ -100,7 +100,8 @@ public final class Sender {
         return sending.outcome();
     }
 
-    private Optional<? extends RequestException> rejection(String what, Command.Builder command) {
+    private Optional<? extends RequestException> rejection(Operation operation, Command.Builder command) {
+        String what = operation.what();
         Optional<InvalidRequestException> invalid = RequestChecks.command(what, command);
         if (invalid.isPresent()) {
             return invalid;
@@ -110,10 +111,12 @@ public final class Sender {
                     + " was refused: the value would end with its session, and a StateClient has none; use a Session, or"
                     + " Lifetime.of(Duration)"));
         }
-        return engine.rejectsCalls() ? Optional.of(engine.closed(what)) : Optional.empty();
+        // While the close completes the accepted writes, the locks that protect them must stay.
+        boolean isRenewal = operation.isUpkeep() && !operation.isGivingBack();
+        return engine.rejectsCalls() && !isRenewal ? Optional.of(engine.closed(what)) : Optional.empty();
     }
 
-    /** Waits for a future of commands or reads. These time out by themselves, but only without progress, so this waits as long as loop and timer run. */
+    /** Waits for a future of commands or reads. These time out by themselves, but only without progress, so this waits as long as loop and timer run without a failure. */
     public <T> T await(CompletableFuture<T> result, String what) {
         return await(result, what, true);
     }
@@ -125,7 +128,8 @@ public final class Sender {
 
     private <T> T await(CompletableFuture<T> result, String what, boolean isInterruptible) {
         long timeoutNanos = Durations.toNanos(engine.options().requestTimeout());
-        while (!completesWithin(result, timeoutNanos, isInterruptible)) {
+        int repairs = engine.repairs();
+        while (!completesWithin(result, timeoutNanos, isInterruptible) && engine.repairs() == repairs) {
             AtomicBoolean isAlive = new AtomicBoolean();
             engine.loop().schedule(0, () -> isAlive.set(true));
             if (completesWithin(result, SLACK_NANOS, isInterruptible) || !isAlive.get()) {
@@ -155,31 +159,24 @@ public final class Sender {
 
     // ---- in the loop -----------------------------------------------------------------------------------------------
 
-    CommandWindow<Sending> withoutSession() {
+    CommandWindow withoutSession() {
         return withoutSession;
     }
 
-    /** Completed when no command that {@linkplain Operation#isGivingBack releases something} is left. */
-    CompletableFuture<Void> released() {
-        if (releases > 0 && released.isDone()) {
-            released = new CompletableFuture<>();
-        }
-        return released;
-    }
-
-    /** Makes {@link #released} wait for a release whose command is submitted later. Only in the loop. */
+    /** Makes the close wait for a release whose command is submitted later. Only in the loop. */
     public void expectRelease(CompletableFuture<?> release) {
-        releaseBegan();
-        engine.loop().when(release, (result, failure) -> releaseEnded());
-    }
+        Unfinished.Call expected = new Unfinished.Call() {
+            @Override
+            public boolean delaysClose() {
+                return true;
+            }
 
-    void releaseBegan() {
-        releases++;
-    }
-
-    void releaseEnded() {
-        if (--releases == 0) {
-            released.complete(null);
-        }
+            @Override
+            public void abandon() {
+                engine.unfinished().remove(this);
+            }
+        };
+        engine.unfinished().add(expected);
+        engine.loop().when(release, (result, failure) -> expected.abandon());
     }
 }

@@ -1,9 +1,14 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.CallQueue;
+import io.balsa.raft.client.engine.CommandWindow;
+import io.balsa.raft.client.engine.Entrant;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.FormatVersions;
@@ -12,57 +17,50 @@ import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Result;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * One command from its caller to its outcome. It waits for a session, then for a number, and is then sent for as long as its {@link Retry} says. It
- * stays in its first session: the cluster recognizes a duplicate only there, and the next one lacks the locks that its caller relied on. Owned by the
- * loop after its construction.
+ * One command from its caller to its outcome. It waits for a session, and that session's {@link CommandWindow} then sends it for as long as its
+ * {@link Retry} says. It stays in its first session: the cluster recognizes a duplicate only there, and the next one lacks the locks that its
+ * caller relied on. Owned by the loop after its construction.
  */
-// The responses reach this object, which completes the outcome.
-@SuppressWarnings("FutureReturnValueIgnored")
-final class Sending extends CommandWindow.Entrant implements SessionSuccession.Waiter, Dependents.Dependent {
-    /** Grows only with rejections, so that a full cluster gets fewer requests. */
-    static final Backoff RETRIES = Backoff.ofMillis(50, 5_000);
-
-    /** While a transaction over several groups holds a key or counter of the command. */
+final class Sending extends Entrant implements SessionSuccession.Waiter, Dependents.Dependent, Unfinished.Call {
+    /** While a transaction over several groups holds a key or counter of a command that has no place in an order. */
     private static final Backoff LOCKED_RETRIES = Backoff.ofMillis(2, 200);
 
     private final Engine engine;
     private final Operation operation;
     private final Command.Builder command;
     private final int bytes;
+    private final Rank rank;
     private final Retry retry;
+
     /** Null if it needs none. */
     private final Capacity capacity;
-    /** Runs requests in the trace of the caller. */
-    private final Executor caller;
 
+    private final Executor caller;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
     private BooleanSupplier isWanted;
     private boolean needsSession;
-    /** False if it is sent at once, with its whole timeout. */
-    private boolean hasWaited;
+
     /** Null while it has none, and if it is sent without one. */
     private ClusterSession session;
 
     private Runnable cancelTimer = () -> {};
-
-    // While it has a number.
-    private CommandWindow.Slot slot;
-    private byte[] encoded;
     private long sentNanos;
-    private SessionReads.Before before;
-    /** Null between two calls. */
-    private CompletableFuture<ClientResponse.Applied> call;
+    private SeenLog.Before before;
 
-    private boolean isInDoubt;
-    private boolean isCutOff;
-    private int rejections;
+    /** Of the last response; null if it can't be read. */
+    private Result result;
+
+    /** Why a server has rejected the command, once a no-op finds out whether an earlier attempt was applied; otherwise null. */
+    private RequestException rejection;
+
+    /** Why the command was last blocked; null if it never was. */
+    private Error blockage;
 
     private int lockedRetries;
     private long firstLockedNanos;
@@ -89,6 +87,7 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         this.operation = operation;
         this.command = command;
         this.bytes = operation.valueBytes() + operation.what().length();
+        this.rank = CommandKinds.rankOf(operation, command);
         this.retry = retry;
         this.capacity = capacity;
         this.session = pinned;
@@ -101,17 +100,14 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     void begin() {
-        if (operation.isGivingBack()) {
-            engine.commands().releaseBegan();
-        }
-        startTimeout();
+        engine.unfinished().add(this);
+        sinceNanos = nanoTime();
+        route();
     }
 
-    private void startTimeout() {
-        sinceNanos = nanoTime();
-        hasWaited = false;
-        route();
-        hasWaited = true;
+    @Override
+    public boolean delaysClose() {
+        return rank == Rank.RELEASE || (rank != Rank.RENEWAL && retry != Retry.UNTIL_KNOWN);
     }
 
     // ---- until it has a number -------------------------------------------------------------------------------------
@@ -126,15 +122,12 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
         } else if (engine.hasEnded()) {
             fail(engine.closed(operation.what()));
         } else if (needsSession) {
-            awaitSession();
+            before = engine.seen().before();
+            pause(restNanos(), this::givenUp);
+            engine.sessions().whenOpen(this);
         } else {
             engine.commands().withoutSession().add(this);
         }
-    }
-
-    private void awaitSession() {
-        pause(restNanos(nanoTime()), this::givenUp);
-        engine.sessions().whenOpen(this);
     }
 
     /** Runs a task after a delay. If the client is closed before, the command fails. */
@@ -159,9 +152,15 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     @Override
     public void opened(ClusterSession open) {
         endPause();
-        if (CallQueue.isTooLate(restNanos(nanoTime()), timeoutNanos())) {
+        if (CallQueue.isTooLate(restNanos(), timeoutNanos())) {
             fail(new NotAppliedException(operation.what() + " was not sent: session " + open.id()
                     + " opened only at the end of the request timeout; it is safe to try again"));
+            return;
+        }
+        if (before.history() != engine.history() && CommandKinds.hasConditions(command)) {
+            fail(new NotAppliedException(
+                    operation.what() + " was not sent: the cluster was set up again or restored, so its"
+                            + " conditions may name revisions that mean something else there; read again, and retry"));
             return;
         }
         // What it names may have changed with the session, such as the index of a registration.
@@ -184,95 +183,115 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     @Override
-    boolean isUpkeep() {
-        return operation.isUpkeep();
+    protected Rank rank() {
+        return rank;
     }
 
     @Override
-    boolean hasSmallResult() {
+    protected boolean hasSmallResult() {
         return CommandKinds.hasSmallResult(command);
     }
 
     @Override
-    int bytes() {
+    protected int bytes() {
         return bytes;
     }
 
     @Override
-    boolean hasTimeout() {
+    protected Executor caller() {
+        return caller;
+    }
+
+    @Override
+    protected boolean hasTimeout() {
         return retry == Retry.UNTIL_TIMEOUT;
     }
 
     @Override
-    void timedOut() {
+    protected void timedOut() {
         fail(CallQueue.stuck(operation.what()));
     }
 
     @Override
-    void evicted() {
-        fail(session == null ? engine.closed(operation.what()) : session.notApplied(operation.what()));
+    protected void evicted() {
+        fail(
+                isCutOff()
+                        ? session == null ? engine.closed(operation.what()) : session.notApplied(operation.what())
+                        : new NotAppliedException(
+                                operation.what() + " was not sent: " + Engine.REPAIRED + "; it is safe to try again"));
+    }
+
+    @Override
+    protected boolean enters() {
+        if (isWanted != null && !isWanted.getAsBoolean()) {
+            fail(new NotAppliedException(operation.what() + " was not sent: its caller has given up"));
+        }
+        isWanted = null;
+        sentNanos = engine.runtime().nanoTime();
+        before = session == null ? engine.seen().before() : null;
+        return !outcome.isDone();
     }
 
     // ---- in flight -------------------------------------------------------------------------------------------------
 
     @Override
-    void start() {
-        if (isWanted != null && !isWanted.getAsBoolean()) {
-            fail(new NotAppliedException(operation.what() + " was not sent: its caller has given up"));
-            return;
-        }
-        isWanted = null;
-        slot = window().enter(this);
-        sentNanos = hasWaited ? nanoTime() : sinceNanos;
+    protected byte[] encode(long sequence, long after, long acknowledged) {
         if (session == null) {
-            before = engine.reads().before();
-            encoded = Proposer.encodeWithoutSession(command);
-        } else {
-            encoded = session.encode(command, slot.sequence);
+            return Proposer.encodeWithoutSession(command);
         }
-        caller.execute(this::propose);
+        return session.encode(rejection == null ? command : ClusterSession.noOp(), sequence, after, acknowledged);
     }
 
-    private void propose() {
-        Duration timeout = hasTimeout() && hasWaited
-                ? Duration.ofNanos(restNanos(sentNanos))
-                : engine.options().requestTimeout();
-        call = engine.proposer().propose(encoded, isUpkeep(), session == null ? Retry.ONCE : retry, timeout);
-        engine.loop().when(call, this::callEnded);
+    @Override
+    protected boolean becomesNoOp(RequestException cause) {
+        rejection = CommandKinds.hasResultOfNoOp(command) ? null : cause;
+        return rejection != null;
     }
 
-    private void callEnded(ClientResponse.Applied applied, Throwable failure) {
-        call = null;
-        if (failure != null) {
-            failed(failure);
-            return;
-        }
-        try {
-            responded(applied, Wire.result(applied.result(), operation.what()));
-        } catch (RequestException unreadable) {
-            leave(true);
-            fail(unreadable);
-        }
-    }
-
-    private void responded(ClientResponse.Applied applied, Result result) {
-        Error.Code error = result.getError().getCode();
-        if (session == null) {
-            engine.reads().applied(applied.index(), before);
-        } else {
-            session.responded(slot.sequence, applied, result, sentNanos);
-        }
-        if (error == Error.Code.TOO_MANY_OUTSTANDING && !hasTimeout()) {
+    @Override
+    protected Verdict judge(ClientResponse.Applied response) {
+        result = Wire.resultOrNull(response.result());
+        Error.Code error =
+                result == null ? Error.Code.UNSPECIFIED : result.getError().getCode();
+        blockage = error == Error.Code.BLOCKED ? result.getError() : blockage;
+        return switch (error) {
+            case OUT_OF_ORDER -> Verdict.OUT_OF_ORDER;
+            case BLOCKED -> Verdict.BLOCKED;
             // The cluster did not store this rejection. With the same number the command is applied at most once.
-            proposeAgain();
+            case TOO_MANY_OUTSTANDING -> hasTimeout() ? Verdict.FINAL : Verdict.BLOCKED;
+            default -> Verdict.FINAL;
+        };
+    }
+
+    @Override
+    protected boolean outlastsTimeout(boolean isInDoubt) {
+        return retry == Retry.UNTIL_RESPONSE || (retry == Retry.UNTIL_KNOWN && isInDoubt);
+    }
+
+    @Override
+    protected void overdue() {
+        session.liveness().unanswered();
+    }
+
+    @Override
+    protected void applied(long sequence, ClientResponse.Applied response) {
+        if (result == null) {
+            fail(Wire.unreadableResult(operation.what()));
             return;
         }
-        leave(true);
-        if (!result.hasError()) {
+        if (session == null) {
+            engine.seen().applied(response.index(), before);
+        } else {
+            session.responded(sequence, response, result, sentNanos);
+        }
+        if (rejection != null && result.hasDone()) {
+            failed(rejection);
+        } else if (!result.hasError()) {
             long id = session == null ? SessionOpener.NONE : session.id();
+            Outcome known = new Outcome(response.index(), result, sentNanos, id);
             finish();
-            outcome.complete(new Outcome(applied.index(), result, sentNanos, id));
-        } else if (error != Error.Code.LOCKED || !waitsForTransaction()) {
+            outcome.complete(known);
+        } else if (result.getError().getCode() != Error.Code.LOCKED || !waitsForTransaction()) {
             fail(Failures.ofRefusal(operation.what(), result.getError()));
         }
     }
@@ -283,70 +302,48 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
             firstLockedNanos = sinceNanos;
         }
         long delayNanos = LOCKED_RETRIES.delayNanos(lockedRetries++);
-        if (!hasTimeout()
-                || !CommandKinds.mayWaitForTransaction(command)
-                || nanoTime() + delayNanos - firstLockedNanos >= timeoutNanos()) {
+        if (!hasTimeout() || rank == Rank.UNBLOCKING || nanoTime() + delayNanos - firstLockedNanos >= timeoutNanos()) {
             return false;
         }
+        rejection = null;
         pause(delayNanos, this::route);
         return true;
     }
 
-    private void failed(Throwable failure) {
-        boolean isRejected = Failures.isRefusal(failure);
+    @Override
+    protected void failed(RequestException failure) {
         if (session != null && !Failures.isAnswered(failure)) {
             session.liveness().unanswered();
         }
-        isInDoubt |= !(failure instanceof NotAppliedException);
-        // After a rejection, an earlier copy may still be applied.
-        if (!hasTimeout() && (isCutOff || (retry == Retry.UNTIL_KNOWN ? isInDoubt : !isRejected))) {
-            rejections = isRejected ? rejections + 1 : 0;
-            proposeAgain();
-            return;
-        }
-        leave(false);
         if (session == null
                 && failure instanceof MalformedRequestException
                 && command.getVersion() == FormatVersions.WITHOUT_SESSION) {
             // The leader rejects this format until all members know it. In a session the command needs only an older
             // one.
             needsSession = true;
-            startTimeout();
-        } else if (isCutOff && session != null) {
+            sinceNanos = nanoTime();
+            route();
+        } else if (session != null && isCutOff()) {
             fail(session.cutOff(operation.what(), failure));
+        } else if (failure instanceof BusyException && blockage != null) {
+            fail(Failures.ofRefusal(operation.what(), blockage));
         } else {
             fail(Failures.ofCommand(operation.what(), failure));
         }
     }
 
-    private void proposeAgain() {
-        if (isCutOff) {
-            leave(false);
-            fail(isInDoubt ? session.cutOff(operation.what()) : session.notApplied(operation.what()));
-        } else {
-            cancelTimer = engine.loop().schedule(RETRIES.delayNanos(rejections), () -> caller.execute(this::propose));
-        }
-    }
-
-    @Override
-    void cutOff() {
-        isCutOff = true;
-        if (call == null) {
-            cancelTimer.run();
-            proposeAgain();
-        } else {
-            engine.proposer().giveUp(call, session == null ? "the client was closed" : session.end());
-        }
-    }
-
-    private void leave(boolean hasResponse) {
-        CommandWindow.Slot left = slot;
-        slot = null;
-        encoded = null;
-        window().leave(left, hasResponse);
+    private boolean isCutOff() {
+        return session == null ? engine.hasEnded() : session.isOver();
     }
 
     // ---- the end ---------------------------------------------------------------------------------------------------
+
+    @Override
+    public void abandon() {
+        endPause();
+        engine.sessions().forget(this);
+        fail(Failures.ofCommand(operation.what(), new OutcomeUnknownException(Engine.REPAIRED)));
+    }
 
     private void fail(RequestException failure) {
         finish();
@@ -354,21 +351,13 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     private void finish() {
-        if (capacity != null) {
+        if (engine.unfinished().remove(this) && capacity != null) {
             capacity.release(bytes);
         }
-        if (operation.isGivingBack()) {
-            // After the continuations of the outcome, which may release something else instead.
-            engine.loop().execute(engine.commands()::releaseEnded);
-        }
     }
 
-    private CommandWindow<Sending> window() {
-        return session == null ? engine.commands().withoutSession() : session.window();
-    }
-
-    private long restNanos(long nowNanos) {
-        return timeoutNanos() - (nowNanos - sinceNanos);
+    private long restNanos() {
+        return timeoutNanos() - (nanoTime() - sinceNanos);
     }
 
     private long timeoutNanos() {
@@ -376,6 +365,6 @@ final class Sending extends CommandWindow.Entrant implements SessionSuccession.W
     }
 
     private long nanoTime() {
-        return engine.runtime().nanoTime();
+        return engine.dispatcher().nanoTime();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.SessionState;
@@ -71,6 +72,13 @@ public final class SessionLiveness {
     /** Begins to send keep-alives and to watch the deadline. */
     void start() {
         reschedule();
+    }
+
+    /** Goes on after a failed task, which may have been its timer or its report. */
+    void repair() {
+        sending = false;
+        reschedule();
+        onState.accept(state());
     }
 
     /** The current state. May be called from any thread. */

@@ -42,11 +42,12 @@ public final class SessionOpener {
      * @param index the log index of the answer
      * @param sentNanos the monotonic clock just before the request was sent
      * @param maxResults how many of its results the cluster stores
+     * @param generation of the cluster; 0 if it has none
      */
-    public record Opened(long id, ByteString nonce, long index, long sentNanos, int maxResults) {
+    public record Opened(long id, ByteString nonce, long index, long sentNanos, int maxResults, long generation) {
         /** A session with the limit that all versions have. */
         public Opened(long id, ByteString nonce, long index, long sentNanos) {
-            this(id, nonce, index, sentNanos, MIN_RESULTS);
+            this(id, nonce, index, sentNanos, MIN_RESULTS, 0);
         }
     }
 
@@ -116,7 +117,13 @@ public final class SessionOpener {
             }
             long id = idOf(outcome.result());
             int maxResults = Math.max(outcome.result().getSessionOpened().getMaxResults(), MIN_RESULTS);
-            return new Opened(id, nonce, outcome.index(), outcome.sentNanos(), maxResults);
+            return new Opened(
+                    id,
+                    nonce,
+                    outcome.index(),
+                    outcome.sentNanos(),
+                    maxResults,
+                    outcome.result().getSessionOpened().getGeneration());
         });
     }
 

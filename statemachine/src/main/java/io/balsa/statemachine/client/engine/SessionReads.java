@@ -1,8 +1,13 @@
 package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.CallQueue;
+import io.balsa.raft.client.engine.Dispatcher;
+import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.client.engine.ReadCall;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
@@ -10,6 +15,7 @@ import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.GetSession;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -20,7 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Reads the state of the cluster, and stores the highest log index that the application has seen. Reads need no session at
+ * Reads the state of the cluster. Reads need no session at
  * the cluster, so they continue after a lost session. Reads beyond those in flight queue in order.
  *
  * <p>Requests may begin on any thread. The loop owns the state, and completes the futures.
@@ -31,19 +37,16 @@ final class SessionReads {
     private final Engine engine;
     private final Loop loop;
     private final RaftClient client;
+    private final Dispatcher dispatcher;
+    private final SeenLog seen;
     private final Duration requestTimeout;
     private final boolean localNeverOlder;
     private final Capacity capacity = new Capacity("reads");
     private final CallQueue<Read> queue;
     private int inFlight;
-    private boolean isChecking;
-    private long readIndex;
-    // Written only by the loop.
-    private volatile long seenIndex;
-    private volatile int history;
 
-    /** What the client had seen when it sent a request. */
-    record Before(int history, long seenIndex) {}
+    /** The check of the history that is in flight, or the last one. */
+    private CompletableFuture<Long> check = CompletableFuture.completedFuture(0L);
 
     /**
      * @param localNeverOlder whether a local read waits for a server that has everything that this client has read. Otherwise
@@ -55,53 +58,13 @@ final class SessionReads {
         this.client = client;
         this.localNeverOlder = localNeverOlder;
         this.requestTimeout = engine.options().requestTimeout();
-        this.queue = engine.newQueue();
-    }
-
-    /** The highest log index of all answers. */
-    long seenIndex() {
-        return seenIndex;
-    }
-
-    /** Reports the log index of an answer. */
-    void seen(long index) {
-        if (index > seenIndex) {
-            seenIndex = index;
-        }
-    }
-
-    /** Called before a request is sent, for {@link #applied}. */
-    Before before() {
-        return new Before(history, seenIndex);
+        this.dispatcher = engine.dispatcher();
+        this.seen = engine.seen();
+        this.queue = new CallQueue<>(dispatcher, requestTimeout);
     }
 
     /**
-     * Reports the log index of a command that was applied for the first time. It must be higher than all indexes that were
-     * seen before the command was sent. If it is not, the cluster was set up again or restored from a backup, and earlier
-     * indexes are invalid.
-     */
-    void applied(long index, Before before) {
-        notBelow(before.seenIndex() + 1, index, before);
-    }
-
-    /** The sender of a request knows that its answer can't have an index below the lowest one, unless the log began anew. */
-    private void notBelow(long lowest, long index, Before before) {
-        // If another answer has shown it already, the indexes seen since then are valid.
-        if (index < lowest && history == before.history()) {
-            readIndex = 0;
-            seenIndex = 0;
-            history = before.history() + 1;
-        }
-        seen(index);
-    }
-
-    /** Changes when earlier log indexes become invalid. */
-    int history() {
-        return history;
-    }
-
-    /**
-     * Asks the leader for its log index. If it is lower than one that was seen, {@link #history} changes before the future
+     * Asks the leader for its generation and log index. If they show another log, {@link SeenLog#history} changes before the future
      * completes.
      *
      * @return the index of the leader
@@ -109,25 +72,39 @@ final class SessionReads {
     CompletableFuture<Long> checkHistory(String what) {
         byte[] query = Wire.query(builder -> builder.setGetSession(GetSession.getDefaultInstance()));
         return engine.call(() -> {
-            Before before = before();
+            SeenLog.Before before = seen.before();
             return loop.adopt(client.read(ReadConsistency.LINEARIZABLE, 0, query, requestTimeout))
                     .handle((answer, failure) -> {
                         if (failure != null) {
                             throw Failures.ofRead(what, failure);
                         }
-                        notBelow(before.seenIndex(), answer.appliedIndex(), before);
+                        Answer parsed = Wire.answer(answer.answer(), what);
+                        if (!parsed.hasError()) {
+                            seen.confirm(parsed.getGeneration(), before);
+                        }
+                        seen.notBelow(before.index(), answer.appliedIndex(), before);
                         return answer.appliedIndex();
                     });
         });
     }
 
-    /** After a read that no server could answer in time: perhaps it waited for an index of an earlier log. */
-    private void checkHistoryOnce(String what) {
-        if (!isChecking) {
-            isChecking = true;
-            // A failed check is repeated after the next read that fails.
-            loop.when(checkHistory(what), (checked, failure) -> isChecking = false);
+    /** Checks the history after a sign of another log, unless a check is in flight. A failed check is repeated after the next sign. */
+    CompletableFuture<Long> checkHistoryOnce(String what) {
+        if (check.isDone()) {
+            check = checkHistory(what);
         }
+        return check;
+    }
+
+    /** Learns from the generation in a response of any server. */
+    void noteGeneration(Answer answer, String what) {
+        if (isOfOtherGeneration(answer) || !seen.learn(answer.getGeneration())) {
+            CompletableFuture<?> unused = checkHistoryOnce(what);
+        }
+    }
+
+    static boolean isOfOtherGeneration(Answer answer) {
+        return answer.getError().getCode() == Error.Code.OTHER_GENERATION;
     }
 
     /** Asks one server for its status. */
@@ -152,7 +129,9 @@ final class SessionReads {
         if (consistency == ReadConsistency.LOCAL) {
             query.setMayBeOld(true);
         }
-        Read read = new Read(consistency, Wire.query(query), timeout, what);
+        boolean namesRevision =
+                query.getGetKey().getAtRevision() != 0 || query.getListKeys().getAtRevision() != 0;
+        Read read = new Read(consistency, Wire.query(query), namesRevision, timeout, what);
         if (!capacity.tryAcquire(read.query.length)) {
             return CompletableFuture.failedFuture(capacity.rejection(what));
         }
@@ -162,22 +141,32 @@ final class SessionReads {
 
     /** Fails the reads that were not sent, when the client is closed. */
     void end() {
-        queue.drain(read -> true, read -> read.fail(engine.closed(read.what)));
+        queue.clear(read -> read.fail(engine.closed(read.what)));
+    }
+
+    /** Forgets all reads, which {@link Unfinished} then fails; see {@link Loop#onFailure}. */
+    void repair() {
+        queue.clear(read -> {});
+        check = CompletableFuture.completedFuture(0L);
     }
 
     /** One read that a server answers at once. */
-    private final class Read extends CallQueue.Entry {
+    private final class Read extends CallQueue.Entry implements Unfinished.Call {
         private final ReadConsistency consistency;
         private final byte[] query;
+        private final boolean namesRevision;
         private final Duration timeout;
         private final String what;
         private final Executor caller = engine.options().tracing().here();
         private final CompletableFuture<Answer> result = new CompletableFuture<>();
         private long minIndex;
-        private Before before;
+        private SeenLog.Before before;
+        private boolean isSent;
         private boolean isRepeated;
+        private boolean hasChangedGeneration;
 
-        Read(ReadConsistency consistency, byte[] query, Duration timeout, String what) {
+        Read(ReadConsistency consistency, byte[] query, boolean namesRevision, Duration timeout, String what) {
+            this.namesRevision = namesRevision;
             this.consistency = consistency;
             this.query = query;
             this.timeout = timeout;
@@ -185,68 +174,96 @@ final class SessionReads {
         }
 
         void begin() {
+            engine.unfinished().add(this);
             if (engine.hasEnded()) {
                 fail(engine.closed(what));
             } else if (inFlight < MAX_IN_FLIGHT && queue.isEmpty()) {
                 send(timeout);
             } else {
-                sinceNanos = engine.runtime().nanoTime();
+                sinceNanos = dispatcher.nanoTime();
                 queue.add(this);
             }
         }
 
         void sendQueued() {
-            send(Durations.atLeastOneMilli(
-                    requestTimeout.minusNanos(engine.runtime().nanoTime() - sinceNanos)));
+            send(Durations.atLeastOneMilli(requestTimeout.minusNanos(dispatcher.nanoTime() - sinceNanos)));
         }
 
         private void send(Duration rest) {
-            inFlight++;
-            before = before();
-            minIndex = consistency == ReadConsistency.SESSION ? seenIndex : 0;
-            caller.execute(() -> loop.when(client.read(consistency, minIndex, query, rest), this::responded));
+            inFlight += isSent ? 0 : 1;
+            isSent = true;
+            before = seen.before();
+            minIndex = consistency == ReadConsistency.SESSION ? seen.index() : 0;
+            send(consistency, minIndex, rest);
+        }
+
+        private void send(ReadConsistency level, long lowestIndex, Duration rest) {
+            byte[] bytes = Wire.inGeneration(query, seen.generation());
+            ReadCall call = new ReadCall(dispatcher, level, lowestIndex, bytes, Durations.toNanos(rest));
+            caller.execute(() -> loop.when(dispatcher.submitUncharged(call), this::responded));
         }
 
         private void responded(ClientResponse.Answer answer, Throwable failure) {
-            boolean mayBeOlder = consistency == ReadConsistency.LOCAL && localNeverOlder && !isRepeated;
-            if (failure == null && mayBeOlder && answer.appliedIndex() < readIndex) {
-                // This server is behind an earlier answer, and later reads must never show an older state.
-                isRepeated = true;
-                loop.when(client.read(ReadConsistency.SESSION, readIndex, query, requestTimeout), this::responded);
+            if (result.isDone()) {
                 return;
             }
-            inFlight--;
-            if (failure == null) {
-                queue.progressed();
-                succeed(answer);
-            } else {
+            boolean mayBeOlder = consistency == ReadConsistency.LOCAL && localNeverOlder && !isRepeated;
+            if (failure != null) {
                 if (minIndex > 0) {
-                    checkHistoryOnce(what);
+                    // Perhaps it waited for an index of an earlier log.
+                    CompletableFuture<?> unused = checkHistoryOnce(what);
                 }
                 fail(Failures.ofRead(what, failure));
+            } else if (mayBeOlder && answer.appliedIndex() < seen.readIndex()) {
+                // This server is behind an earlier answer, and later reads must never show an older state.
+                isRepeated = true;
+                minIndex = seen.readIndex();
+                send(ReadConsistency.SESSION, minIndex, requestTimeout);
+            } else {
+                queue.progressed(dispatcher.nanoTime());
+                succeed(answer);
             }
-            queue.drain(next -> inFlight < MAX_IN_FLIGHT, Read::sendQueued);
+            for (Read next; (next = queue.poll(any -> inFlight < MAX_IN_FLIGHT)) != null; ) {
+                next.sendQueued();
+            }
         }
 
-        private void succeed(ClientResponse.Answer answer) {
-            note(answer, consistency, before);
+        private void succeed(ClientResponse.Answer response) {
             try {
-                Answer parsed = parsed(answer, what);
-                capacity.release(query.length);
-                result.complete(parsed);
+                Answer answer = Wire.answer(response.answer(), what);
+                if (isOfOtherGeneration(answer) && !namesRevision && !hasChangedGeneration) {
+                    hasChangedGeneration = true;
+                    loop.when(checkHistoryOnce(what), (index, failure) -> send(requestTimeout));
+                    return;
+                }
+                Answer valid = accepted(response, answer, consistency, before, what);
+                finish();
+                result.complete(valid);
             } catch (RequestException rejection) {
                 fail(rejection);
             }
         }
 
         @Override
-        void timedOut() {
+        protected void timedOut() {
             fail(CallQueue.stuck(what));
         }
 
+        @Override
+        public void abandon() {
+            fail(Failures.ofRead(what, new NotAppliedException(Engine.REPAIRED)));
+        }
+
         void fail(RequestException failure) {
-            capacity.release(query.length);
+            finish();
             result.completeExceptionally(failure);
+        }
+
+        private void finish() {
+            if (engine.unfinished().remove(this)) {
+                capacity.release(query.length);
+                inFlight -= isSent ? 1 : 0;
+            }
         }
     }
 
@@ -264,34 +281,38 @@ final class SessionReads {
         }
         byte[] bytes = Wire.query(query);
         return engine.call(() -> {
-            Before before = before();
-            return loop.adopt(client.await(consistency, minIndex, bytes, Durations.atLeastOneMilli(timeout)))
+            SeenLog.Before before = seen.before();
+            return loop.adopt(client.await(
+                            consistency,
+                            minIndex,
+                            Wire.inGeneration(bytes, seen.generation()),
+                            Durations.atLeastOneMilli(timeout)))
                     .handle((answer, failure) -> {
                         if (failure != null) {
                             throw Failures.ofRead(what, failure);
                         }
-                        answer.ifPresent(there -> note(there, consistency, before));
-                        return answer.map(there -> parsed(there, what));
+                        return answer.map(
+                                there -> accepted(there, Wire.answer(there.answer(), what), consistency, before, what));
                     });
         });
     }
 
-    /** Reports the log index of a response to a {@link ParkedQuery}. */
-    void sawParked(long index) {
-        seen(index);
-        readIndex = Math.max(readIndex, index);
-    }
-
-    private void note(ClientResponse.Answer answer, ReadConsistency consistency, Before before) {
-        notBelow(consistency == ReadConsistency.LINEARIZABLE ? before.seenIndex() : 0, answer.appliedIndex(), before);
-        readIndex = Math.max(readIndex, answer.appliedIndex());
-    }
-
-    private static Answer parsed(ClientResponse.Answer answer, String what) {
-        Answer parsed = Wire.answer(answer.answer(), what);
-        if (parsed.hasError()) {
-            throw Failures.ofRefusal(what, parsed.getError());
+    /** Learns from a response, and throws its error. */
+    private Answer accepted(
+            ClientResponse.Answer response,
+            Answer answer,
+            ReadConsistency consistency,
+            SeenLog.Before before,
+            String what) {
+        noteGeneration(answer, what);
+        if (!isOfOtherGeneration(answer)) {
+            seen.notBelow(
+                    consistency == ReadConsistency.LINEARIZABLE ? before.index() : 0, response.appliedIndex(), before);
+            seen.read(response.appliedIndex());
         }
-        return parsed;
+        if (answer.hasError()) {
+            throw Failures.ofRefusal(what, answer.getError());
+        }
+        return answer;
     }
 }

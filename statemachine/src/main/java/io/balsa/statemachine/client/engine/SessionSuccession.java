@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
@@ -46,7 +47,7 @@ public final class SessionSuccession {
     private final Loop loop;
     private final SessionOptions options;
     private final SessionRuntime runtime;
-    private final SessionReads reads;
+    private final SeenLog seen;
     private final SessionOpener opener;
     private final UnaryOperator<String> explanation;
     private final StateListeners listeners;
@@ -63,6 +64,9 @@ public final class SessionSuccession {
 
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     private boolean opening;
+
+    /** Changes with each repair, after which earlier attempts must not go on. */
+    private int epoch;
     /** Whether the next session opens after the listeners of the loss. */
     private boolean awaitsListeners;
 
@@ -98,13 +102,14 @@ public final class SessionSuccession {
         this.loop = engine.loop();
         this.options = engine.options();
         this.runtime = engine.runtime();
-        this.reads = engine.reads();
+        this.seen = engine.seen();
         this.opener = new SessionOpener(engine.proposer(), options, runtime, options.requestTimeout());
         this.listeners = engine.listeners();
         this.explanation = explanation;
         presentSinceNanos = runtime.nanoTime();
         nextReminderNanos = presentSinceNanos;
-        reads.seen(first.index());
+        seen.seen(first.index());
+        seen.learn(first.generation());
         present = sessionOf(first);
         if (!wasOpen()) {
             present.liveness().expired();
@@ -201,6 +206,28 @@ public final class SessionSuccession {
         }
     }
 
+    /** Starts over with whatever a failed task may have interrupted; see {@link Loop#onFailure}. */
+    void repair() {
+        epoch++;
+        opening = false;
+        awaitsListeners = false;
+        if (next != null) {
+            next.repair();
+        }
+        present.repair();
+        if (!waiting.isEmpty() || (!wasOpen() && !engine.opensOnDemand())) {
+            reopen();
+        }
+    }
+
+    /** Ends the sessions here, since another generation of the cluster has replaced theirs. */
+    void endWithTheirCluster() {
+        present.endedWithItsCluster();
+        if (next != null) {
+            next.endedWithItsCluster();
+        }
+    }
+
     /** The failure of a request that found no open session before its timeout. Only in the loop. */
     public RequestException notOpened(String what) {
         if (isDenied) {
@@ -240,32 +267,41 @@ public final class SessionSuccession {
         long delayNanos = (wasOpen() ? ATTEMPTS : FIRST_ATTEMPTS).delayNanos(failed);
         long restNanos = Math.max(ATTEMPTS.firstNanos(), delayNanos - spentNanos);
         // A random time from half of the delay to all of it, so that clients do not return all at once.
-        loop.schedule(restNanos / 2 + restNanos * (runtime.nonce(1)[0] & 0xff) / 512, this::attempt);
+        int current = epoch;
+        loop.schedule(restNanos / 2 + restNanos * (runtime.nonce(1)[0] & 0xff) / 512, () -> {
+            if (epoch == current) {
+                attempt();
+            }
+        });
     }
 
     private void attempt() {
         long beganNanos = runtime.nanoTime();
-        openNext()
+        int current = epoch;
+        CompletableFuture<ClusterSession> ready = openNext()
                 .thenCompose(session -> restore.apply(session, idsOfSurvivors())
                         .thenCompose(restored -> endSurvivors())
-                        .thenApply(ended -> session))
-                .whenComplete((session, cause) -> {
-                    if (cause == null) {
-                        isDenied = false;
-                        if (activate(session)) {
-                            serveWaiting();
-                            return;
-                        }
-                    } else {
-                        failed(cause);
-                    }
-                    if (isDenied) {
-                        List.copyOf(waiting).forEach(Waiter::givenUp);
-                    }
-                    if (!closed) {
-                        attemptAfterPause(runtime.nanoTime() - beganNanos);
-                    }
-                });
+                        .thenApply(ended -> session));
+        loop.follow(ready, (session, cause) -> {
+            if (epoch != current) {
+                return;
+            }
+            if (cause == null) {
+                isDenied = false;
+                if (activate(session)) {
+                    serveWaiting();
+                    return;
+                }
+            } else {
+                failed(cause);
+            }
+            if (isDenied) {
+                List.copyOf(waiting).forEach(Waiter::givenUp);
+            }
+            if (!closed) {
+                attemptAfterPause(runtime.nanoTime() - beganNanos);
+            }
+        });
     }
 
     private void failed(Throwable cause) {
@@ -303,7 +339,8 @@ public final class SessionSuccession {
             // An earlier attempt has opened it and failed after that.
             return CompletableFuture.completedFuture(last);
         }
-        SessionReads.Before before = reads.before();
+        SeenLog.Before before = seen.before();
+        int current = epoch;
         return loop.adopt(presentOpener().open(last.nonce()))
                 .thenCompose(found -> {
                     if (found.id() != last.id()) {
@@ -313,7 +350,12 @@ public final class SessionSuccession {
                     return loop.adopt(opener.open());
                 })
                 .thenApply(found -> {
-                    reads.applied(found.index(), before);
+                    if (epoch != current) {
+                        // The attempt that has replaced this one finds the same session.
+                        throw new NotAppliedException(Engine.REPAIRED);
+                    }
+                    seen.confirm(found.generation(), before);
+                    seen.applied(found.index(), before);
                     ClusterSession session = sessionOf(found);
                     session.liveness().start();
                     next = session;

@@ -3,11 +3,12 @@ package io.balsa.statemachine.client.engine;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.statemachine.session.SessionRuntime;
 import java.security.SecureRandom;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,11 +26,8 @@ public final class SessionThreads implements SessionRuntime {
     /** For the thread names of sessions that have no id yet. */
     private static final AtomicLong UNNUMBERED = new AtomicLong();
 
-    /** Relieve callers and nodes of loops that stay busy. They run no application code, and exit when they are idle. */
-    private static final Executor BUSY_LOOPS = new ApplicationThreads("balsa-client-loop");
-
     private final ClientMachine machine;
-    private final Optional<TaskLoop> network;
+    private final TaskLoop loop;
     private volatile String prefix;
     private ThreadTimer timer;
     private ApplicationThreads callbackThread;
@@ -40,16 +38,16 @@ public final class SessionThreads implements SessionRuntime {
      * Creates the threads when the session begins.
      *
      * @param machine of this client
-     * @param network the network thread of the session, if no other session uses it
+     * @param client of the session
      */
-    public SessionThreads(ClientMachine machine, Optional<TaskLoop> network) {
+    public SessionThreads(ClientMachine machine, RaftClient client) {
         this.machine = machine;
-        this.network = network;
+        this.loop = Dispatcher.of(client).loop().asTaskLoop();
     }
 
     /** For a session with its own Raft client, whose timer it shares. */
-    public SessionThreads(ClientMachine machine, Optional<TaskLoop> network, ThreadTimer timer) {
-        this(machine, network);
+    public SessionThreads(ClientMachine machine, RaftClient client, ThreadTimer timer) {
+        this(machine, client);
         this.timer = timer;
     }
 
@@ -94,28 +92,18 @@ public final class SessionThreads implements SessionRuntime {
     }
 
     @Override
-    public Executor loop() {
-        return machine.loopOn(network.<Executor>map(thread -> thread::execute).orElse(Runnable::run));
-    }
-
-    @Override
-    public Executor busyLoop() {
-        return network.isPresent() ? loop() : machine.loopOn(BUSY_LOOPS);
-    }
-
-    @Override
     public Executor callbacks() {
         return callbacks;
     }
 
     @Override
     public Executor direct() {
-        return network.isPresent() ? Runnable::run : callbacks;
+        return Runnable::run;
     }
 
     @Override
     public Executor gathering(Executor target) {
-        return network.<Executor>map(loop -> new BatchingExecutor(loop, target)).orElse(target);
+        return new BatchingExecutor(loop, target);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.balsa.statemachine.client.engine;
 
+import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.SessionListener;
@@ -24,6 +26,7 @@ public final class StateListeners {
     /** One listener, and the last of its calls. */
     private final class Listening {
         private final SessionListener listener;
+        private SessionState told;
         private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
 
         Listening(SessionListener listener) {
@@ -32,16 +35,18 @@ public final class StateListeners {
 
         /** Calls the listener after its earlier calls. */
         void call(String what, Consumer<SessionListener> call) {
-            latest = latest.handleAsync(
-                    (done, defect) -> {
-                        try {
-                            call.accept(listener);
-                        } catch (RuntimeException e) {
-                            LOG.error("a listener of a session failed {}", what, e);
-                        }
-                        return null;
-                    },
-                    events);
+            CompletableFuture<Void> called = new CompletableFuture<>();
+            Runnable task = () -> {
+                try {
+                    call.accept(listener);
+                } catch (RuntimeException | Error e) {
+                    FullHeap.log(LOG, "a listener of a session failed {}", what, e);
+                }
+                called.complete(null);
+            };
+            Runnable handOver = () -> events.execute(task);
+            loop.follow(latest, (done, failure) -> FullHeap.retry(handOver));
+            latest = called;
         }
     }
 
@@ -63,11 +68,8 @@ public final class StateListeners {
 
     /** Announces a state. Nothing follows {@link SessionState#CLOSED}. */
     void announce(SessionState state) {
-        if (state == last || last == SessionState.CLOSED) {
-            return;
-        }
-        last = state;
-        List.copyOf(listeners).forEach(each -> tell(each, state));
+        last = last == SessionState.CLOSED ? last : state;
+        List.copyOf(listeners).forEach(each -> tell(each, last));
     }
 
     /** Completed normally when the listeners have returned from all calls for what was announced so far. */
@@ -77,7 +79,10 @@ public final class StateListeners {
     }
 
     private static void tell(Listening listening, SessionState state) {
-        listening.call("on " + state, listener -> listener.onStateChanged(state));
+        if (listening.told != state) {
+            listening.call("on " + state, listener -> listener.onStateChanged(state));
+            listening.told = state;
+        }
     }
 
     /** Announces that another client has registered a service instance of this session. */

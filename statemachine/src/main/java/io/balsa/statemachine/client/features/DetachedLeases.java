@@ -10,6 +10,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
+import io.balsa.statemachine.client.engine.Holders;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
 import io.balsa.statemachine.client.engine.ParkedQuery;
@@ -19,6 +20,8 @@ import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.LockWire;
 import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
+import io.balsa.statemachine.operation.SessionCheck;
+import io.balsa.statemachine.proto.AcquireLock;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.AwaitLock;
 import io.balsa.statemachine.proto.CloseSession;
@@ -38,7 +41,6 @@ import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.ServiceInstance;
-import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.StateClient;
@@ -65,8 +67,6 @@ import java.util.function.Function;
  * for the lock, its release and the end of the session. They have higher numbers, which are never acknowledged.
  */
 public final class DetachedLeases {
-    /** The holder of each lock. The holders of a {@link Session} begin with 1, so this number tells the two kinds of leases apart. */
-    public static final long HOLDER = 0;
 
     private static final long ACQUIRE = Long.MAX_VALUE;
 
@@ -119,8 +119,8 @@ public final class DetachedLeases {
     @SuppressWarnings("FutureReturnValueIgnored")
     public CompletableFuture<Optional<LockGrant>> acquire(LockRequest request, Optional<String> attempt) {
         String what = "acquire lock '" + request.name() + "'";
-        Optional<InvalidRequestException> refusal =
-                RequestChecks.command(what, command -> command.setAcquireLock(LockWire.acquire(request, HOLDER, 0)));
+        Optional<InvalidRequestException> refusal = RequestChecks.command(
+                what, command -> command.setAcquireLock(LockWire.acquire(request, Holders.OLDER_DETACHED, 0)));
         if (refusal.isEmpty()) {
             refusal = attempt.flatMap(DetachedLeases::problem)
                     .map(problem -> new InvalidRequestException(what + " was refused: " + problem));
@@ -157,7 +157,7 @@ public final class DetachedLeases {
 
     /** See {@link StateClient#renewLockAsync}. */
     public CompletableFuture<Optional<LockGrant>> renew(LockId id) {
-        return id.holder() == HOLDER
+        return Holders.isDetached(id)
                 ? renew(id, MAX_TRIES)
                 : failedFuture(new InvalidRequestException("renew lock '" + id.name() + "' was refused: lease " + id
                         + " belongs to a session, which renews it itself"));
@@ -194,7 +194,7 @@ public final class DetachedLeases {
         String what = "renew lock '" + id.name() + "'";
         RenewLock command = RenewLock.newBuilder()
                 .setName(id.name())
-                .setHolder(HOLDER)
+                .setHolder(id.holder())
                 .setToken(id.token())
                 .setTtlMillis(Durations.toMillis(ttl))
                 .build();
@@ -202,7 +202,8 @@ public final class DetachedLeases {
                         id.session(),
                         seen.index() + 1,
                         seen.index(),
-                        Operation.upkeep(what, builder -> builder.setRenewLock(command)))
+                        Operation.upkeep(
+                                what, builder -> builder.setRenewLock(command).setSessionCheck(Holders.checkOf(id))))
                 .thenCompose(outcome -> {
                     Result result = outcome.result();
                     if (wasOvertaken(result) && tries > 1) {
@@ -232,12 +233,13 @@ public final class DetachedLeases {
     }
 
     private CompletableFuture<Boolean> beginRelease(LockId id) {
-        if (id.holder() != HOLDER) {
+        if (!Holders.isDetached(id)) {
             return releaseOfOther(id);
         }
         return release(
                         id,
                         id.session(),
+                        Holders.checkOf(id),
                         RELEASES | ByteBuffer.wrap(runtime.nonce(Long.BYTES)).getLong() >>> 2,
                         0)
                 // The session of another user takes no command of this one.
@@ -248,27 +250,26 @@ public final class DetachedLeases {
 
     private CompletableFuture<Boolean> releaseOfOther(LockId id) {
         return open(SHORT_TTL, ByteString.copyFrom(runtime.nonce(NONCE_BYTES)))
-                .thenCompose(own -> release(id, own.id(), own.index() + 1, own.index()));
+                .thenCompose(own -> release(id, own.id(), SessionCheck.of(own.nonce()), own.index() + 1, own.index()));
     }
 
     /** Releases a lock by a session that is then no longer needed. An older cluster needs another command to end it. */
-    private CompletableFuture<Boolean> release(LockId id, long session, long number, long acknowledged) {
+    private CompletableFuture<Boolean> release(LockId id, long session, int check, long number, long acknowledged) {
         String what = "release lock '" + id.name() + "'";
         ReleaseLock.Builder command = ReleaseLock.newBuilder()
                 .setName(id.name())
                 .setOwnerSession(id.session())
                 .setHolder(id.holder())
                 .setToken(id.token());
-        Function<Boolean, CompletableFuture<Outcome>> release = endsSession -> send(
-                session,
-                number,
-                acknowledged,
-                Operation.upkeep(what, builder -> builder.setReleaseLock(command.setEndsSession(endsSession))));
+        Function<Boolean, CompletableFuture<Outcome>> release = endsSession ->
+                send(session, number, acknowledged, Operation.upkeep(what, builder -> builder.setReleaseLock(
+                                command.setEndsSession(endsSession))
+                        .setSessionCheck(check)));
         return release.apply(true)
                 .exceptionallyCompose(failure -> isTooNew(failure)
                         ? release.apply(false).thenApply(outcome -> {
                             if (outcome.result().hasLockReleased() || session != id.session()) {
-                                CompletableFuture<?> unused = close(session);
+                                CompletableFuture<?> unused = close(session, check);
                             }
                             return outcome;
                         })
@@ -310,7 +311,10 @@ public final class DetachedLeases {
             Duration ttl,
             SessionOpener.Opened opened,
             int tries) {
-        return send(opened.id(), opened.index() + 1, opened.index(), operation).thenCompose(outcome -> {
+        Operation checked = new Operation(
+                operation.what(),
+                builder -> operation.fill().accept(builder.setSessionCheck(SessionCheck.of(opened.nonce()))));
+        return send(opened.id(), opened.index() + 1, opened.index(), checked).thenCompose(outcome -> {
             Result result = outcome.result();
             if ((wasOvertaken(result) || hasExpired(result)) && tries > 1) {
                 return register(operation, wanted, ttl, tries - 1);
@@ -362,8 +366,8 @@ public final class DetachedLeases {
     }
 
     /** Asks for the lock. A session does this once: a repetition gets the first result. */
-    public CompletableFuture<Outcome> ask(long session, LockRequest request, long waitMillis) {
-        return send(session, ACQUIRE, 0, asking(request, waitMillis));
+    public CompletableFuture<Outcome> ask(SessionOpener.Opened session, LockRequest request, long waitMillis) {
+        return send(session.id(), ACQUIRE, 0, asking(request, session.nonce(), waitMillis));
     }
 
     /**
@@ -374,7 +378,7 @@ public final class DetachedLeases {
      */
     public CompletableFuture<Optional<Outcome>> askInNewSession(
             LockRequest request, ByteString nonce, long waitMillis) {
-        Operation asking = asking(request, waitMillis);
+        Operation asking = asking(request, nonce, waitMillis);
         OpenSession session = opener(request.ttl()).request(nonce);
         Operation both =
                 new Operation(asking.what(), builder -> asking.fill().accept(builder.setInNewSession(session)));
@@ -384,10 +388,12 @@ public final class DetachedLeases {
                         failure -> isTooNew(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
     }
 
-    private static Operation asking(LockRequest request, long waitMillis) {
-        return new Operation(
-                "acquire lock '" + request.name() + "'",
-                builder -> builder.setAcquireLock(LockWire.acquire(request, HOLDER, waitMillis)));
+    private static Operation asking(LockRequest request, ByteString nonce, long waitMillis) {
+        AcquireLock command = LockWire.acquire(request, Holders.OLDER_DETACHED, waitMillis).toBuilder()
+                .setUniqueHolder(Holders.ofDetached(nonce))
+                .build();
+        return new Operation("acquire lock '" + request.name() + "'", builder -> builder.setAcquireLock(command)
+                .setSessionCheck(SessionCheck.of(nonce)));
     }
 
     /** Whether the leader refused a command before it was in the log, because a member of the cluster may not know its format. */
@@ -397,11 +403,11 @@ public final class DetachedLeases {
 
     /** Waits until a session no longer waits for a lock; see {@link ParkedQuery#await}. */
     public CompletableFuture<Optional<Answer>> await(
-            String name, long session, long index, Duration poll, Duration total) {
+            String name, long session, long holder, long index, Duration poll, Duration total) {
         AwaitLock query = AwaitLock.newBuilder()
                 .setName(name)
                 .setSession(session)
-                .setHolder(HOLDER)
+                .setHolder(holder)
                 .build();
         return engine.parked()
                 .query("acquire lock '" + name + "'", index)
@@ -410,14 +416,14 @@ public final class DetachedLeases {
 
     /** Ends a session, and does not wait for that. If the request is lost, the session ends by its TTL. */
     @SuppressWarnings("FutureReturnValueIgnored")
-    public CompletableFuture<?> close(long session) {
-        return send(
-                        session,
-                        CLOSE,
-                        0,
-                        Operation.upkeep(
-                                "close session " + session,
-                                builder -> builder.setCloseSession(CloseSession.getDefaultInstance())))
+    public CompletableFuture<?> close(SessionOpener.Opened session) {
+        return close(session.id(), SessionCheck.of(session.nonce()));
+    }
+
+    private CompletableFuture<?> close(long session, int check) {
+        return send(session, CLOSE, 0, Operation.upkeep("close session " + session, builder -> builder.setCloseSession(
+                                CloseSession.getDefaultInstance())
+                        .setSessionCheck(check)))
                 .handle((outcome, failure) -> null);
     }
 

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.client.features;
 
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.engine.ClusterSession;
-import io.balsa.statemachine.client.engine.Loop;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Retry;
 import io.balsa.statemachine.client.wire.Failures;
@@ -233,8 +233,8 @@ public final class LastingRegistrations {
                 attempt();
                 return;
             }
-            isRemoved.apply(instance, index).thenAccept(removed -> {
-                if (removed) {
+            loop.follow(isRemoved.apply(instance, index), (removed, failure) -> {
+                if (failure == null && removed) {
                     removed(entry);
                 }
                 attempt();
@@ -271,8 +271,10 @@ public final class LastingRegistrations {
                 return;
             }
             ServiceInstance wanted = instance;
-            ServiceClaim.claim(wanted, () -> ownSessions, command -> session.send(command, Retry.UNTIL_RESPONSE), list)
-                    .whenComplete((claim, failure) -> {
+            loop.follow(
+                    ServiceClaim.claim(
+                            wanted, () -> ownSessions, command -> session.send(command, Retry.UNTIL_RESPONSE), list),
+                    (claim, failure) -> {
                         Throwable cause = Failures.unwrap(failure);
                         if (failure == null && claim.isTaken()) {
                             taken(entry, wanted, claim.takenBy());

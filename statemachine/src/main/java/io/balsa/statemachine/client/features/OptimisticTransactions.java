@@ -115,11 +115,14 @@ public final class OptimisticTransactions {
                 return;
             }
             attempts++;
+            int history = engine.history();
             TransactionBuffer buffer = new TransactionBuffer(engine, blocks);
             call(buffer).whenComplete((value, failure) -> {
                 buffer.end();
                 if (buffer.isOutdated()) {
                     retry("the cluster could no longer serve the revision of its first read");
+                } else if (history != engine.history()) {
+                    retry("the cluster was set up again or restored");
                 } else if (failure != null) {
                     result.completeExceptionally(blocks ? failure : Failures.unwrap(failure));
                 } else if (!result.isDone()) {

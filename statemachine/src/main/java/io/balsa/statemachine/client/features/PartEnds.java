@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Ends the prepared parts of transactions over several groups. While one command is under way, further ends gather for the next one. So many
- * transactions take few log entries. Thread-safe.
+ * transactions take few log entries. Owned by the loop.
  */
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -30,9 +30,9 @@ final class PartEnds {
     private record End(String group, TransactionId id, boolean isCommitted, CompletableFuture<Long> revision) {}
 
     private final Engine engine;
-    // Guarded by this.
+
     private final Deque<End> waiting = new ArrayDeque<>();
-    private boolean isUnderWay;
+    private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
 
     PartEnds(Engine engine) {
         this.engine = engine;
@@ -41,33 +41,26 @@ final class PartEnds {
     /** Ends a part; see {@link io.balsa.statemachine.transaction.Participant#finish}. */
     CompletableFuture<Long> add(String group, TransactionId id, boolean isCommitted) {
         End end = new End(group, id, isCommitted, new CompletableFuture<>());
-        synchronized (this) {
+        engine.enqueue(() -> {
             waiting.add(end);
-        }
-        sendNext();
+            sendNext();
+        });
         return end.revision();
     }
 
     private void sendNext() {
         List<End> next = new ArrayList<>();
-        synchronized (this) {
-            if (isUnderWay || waiting.isEmpty()) {
-                return;
-            }
-            isUnderWay = true;
-            String group = waiting.peek().group();
-            while (next.size() < MOST_AT_ONCE
-                    && !waiting.isEmpty()
-                    && waiting.peek().group().equals(group)) {
-                next.add(waiting.poll());
-            }
+        if (!sending.isDone() || waiting.isEmpty()) {
+            return;
         }
-        send(next).whenComplete((done, failure) -> {
-            synchronized (this) {
-                isUnderWay = false;
-            }
-            sendNext();
-        });
+        String group = waiting.peek().group();
+        while (next.size() < MOST_AT_ONCE
+                && !waiting.isEmpty()
+                && waiting.peek().group().equals(group)) {
+            next.add(waiting.poll());
+        }
+        sending = send(next);
+        engine.loop().when(sending, (done, failure) -> sendNext());
     }
 
     private CompletableFuture<?> send(List<End> ends) {

@@ -167,7 +167,7 @@ public final class SessionKeyValues implements KeyValues {
     }
 
     private CompletableFuture<Long> putAsync(String key, Operation put) {
-        return engine.deliver(engine.commands().submit(put).thenApply(outcome -> written(key, outcome)));
+        return engine.deliver(engine.commands().submit(put), outcome -> written(key, outcome));
     }
 
     private static Operation putOperation(String key, byte[] value, Optional<Lifetime> lifetime) {
@@ -190,8 +190,7 @@ public final class SessionKeyValues implements KeyValues {
 
     @Override
     public CompletableFuture<Boolean> deleteAsync(String key) {
-        return engine.deliver(
-                engine.commands().submit(deleteOperation(key)).thenApply(outcome -> deleted(key, outcome)));
+        return engine.deliver(engine.commands().submit(deleteOperation(key)), outcome -> deleted(key, outcome));
     }
 
     private static Operation deleteOperation(String key) {
@@ -291,7 +290,7 @@ public final class SessionKeyValues implements KeyValues {
     }
 
     private CompletableFuture<CompareAndSetResult> compareAsync(String key, Operation compare) {
-        return engine.deliver(engine.commands().submit(compare).thenApply(outcome -> compared(key, outcome)));
+        return engine.deliver(engine.commands().submit(compare), outcome -> compared(key, outcome));
     }
 
     private static Operation compareOperation(

@@ -1,7 +1,6 @@
 package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.Durations;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Sends the requests of a session for locks. The leases, and their end with the session, are in the module {@code lock} ({@code
@@ -46,7 +46,11 @@ public final class SessionLocks implements Locks {
     }
 
     private <T> CompletableFuture<T> deliver(CompletableFuture<T> internal) {
-        return Futures.handOver(internal, callbacks);
+        return deliver(internal, Function.identity());
+    }
+
+    private <T, R> CompletableFuture<R> deliver(CompletableFuture<T> internal, Function<T, R> mapping) {
+        return engine.loop().deliver(internal, mapping, callbacks);
     }
 
     @Override
@@ -75,8 +79,7 @@ public final class SessionLocks implements Locks {
 
     @Override
     public CompletableFuture<Optional<LockGrant>> renewAsync(LockId id, Duration ttl) {
-        return deliver(
-                engine.commands().submit(renewOperation(id, ttl)).thenApply(outcome -> renewed(id, ttl, outcome)));
+        return deliver(engine.commands().submit(renewOperation(id, ttl)), outcome -> renewed(id, ttl, outcome));
     }
 
     private Operation renewOperation(LockId id, Duration ttl) {
@@ -107,7 +110,7 @@ public final class SessionLocks implements Locks {
 
     @Override
     public CompletableFuture<Boolean> releaseAsync(LockId id) {
-        return deliver(engine.commands().submit(releaseOperation(id)).thenApply(outcome -> released(id, outcome)));
+        return deliver(engine.commands().submit(releaseOperation(id)), outcome -> released(id, outcome));
     }
 
     private static Operation releaseOperation(LockId id) {

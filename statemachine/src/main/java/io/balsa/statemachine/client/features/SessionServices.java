@@ -1,6 +1,5 @@
 package io.balsa.statemachine.client.features;
 
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
@@ -19,9 +18,6 @@ import io.balsa.statemachine.session.ServiceWatch;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -31,12 +27,9 @@ public final class SessionServices implements Services {
     private static final int MAX_REASON_CHARACTERS = 128;
 
     private static final long ANY = 0;
-    private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
 
     private final Engine engine;
     private final LastingRegistrations registrations;
-    /** By name and id: completed when the last deferred command of the instance is submitted. Owned by the loop. */
-    private final Map<List<String>, CompletableFuture<Void>> deferred = new HashMap<>();
 
     /** @param registrations the instances that are registered again after a lost session */
     public SessionServices(Engine engine, LastingRegistrations registrations) {
@@ -58,24 +51,12 @@ public final class SessionServices implements Services {
     private CompletableFuture<Long> begin(Operation operation, ServiceInstance instance) {
         return engine.call(() -> follow(
                 registrations.begin(instance),
-                submitInOrder(instance.name(), instance.id(), NOW, operation).thenApply(outcome -> {
+                engine.commands().submit(operation).thenApply(outcome -> {
                     if (!outcome.result().hasServiceRegistered()) {
                         throw Wire.unexpected(operation.what(), outcome.result().getOutcomeCase());
                     }
                     return outcome.result().getServiceRegistered().getRegistrationIndex();
                 })));
-    }
-
-    /** Submits a command when it is ready, and not before the earlier commands of its instance. */
-    private CompletableFuture<Outcome> submitInOrder(
-            String name, String id, CompletableFuture<Void> ready, Operation operation) {
-        List<String> key = List.of(name, id);
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        CompletableFuture<Void> submitted = CompletableFuture.allOf(deferred.getOrDefault(key, NOW), ready)
-                .thenRun(() -> Futures.pass(() -> engine.commands().submit(operation), outcome));
-        deferred.put(key, submitted);
-        CompletableFuture<?> unused = submitted.thenRun(() -> deferred.remove(key, submitted));
-        return outcome;
     }
 
     /** Reports the outcome of a registration to its attempt. */
@@ -118,12 +99,12 @@ public final class SessionServices implements Services {
         return engine.deliver(remove(name, id, registrationIndex));
     }
 
-    /** A deregistration is upkeep, which overtakes other commands. So it waits until the earlier registrations have settled. */
     private CompletableFuture<Boolean> remove(String name, String id) {
         return engine.call(() -> {
-            CompletableFuture<Void> settled = registrations.settled(name, id);
             registrations.remove(name, id);
-            return deregistration(name, id, submitInOrder(name, id, settled, deregisterOperation(name, id, () -> ANY)));
+            return engine.commands()
+                    .submit(deregisterOperation(name, id, () -> ANY))
+                    .thenApply(outcome -> deregistered(name, id, outcome));
         });
     }
 
@@ -131,10 +112,12 @@ public final class SessionServices implements Services {
         return engine.call(() -> {
             CompletableFuture<Void> settled = registrations.settled(name, id);
             LongSupplier index = registrations.remove(name, id, registrationIndex);
-            // Later registrations may overtake it, since they get another index.
+            // It must name the index that an update in flight gets. Later registrations may overtake it, since they get
+            // another one.
             CompletableFuture<Outcome> sent =
                     settled.thenCompose(done -> engine.commands().submit(deregisterOperation(name, id, index)));
-            return deregistration(name, id, sent).whenComplete((existed, failure) -> {
+            engine.commands().expectRelease(sent);
+            return sent.thenApply(outcome -> deregistered(name, id, outcome)).whenComplete((existed, failure) -> {
                 if (failure != null) {
                     insist(name, id, index, Failures.unwrap(failure));
                 }
@@ -148,11 +131,6 @@ public final class SessionServices implements Services {
         if (!isFinal && !engine.state().isFinal()) {
             engine.commands().insist(deregisterOperation(name, id, index));
         }
-    }
-
-    private CompletableFuture<Boolean> deregistration(String name, String id, CompletableFuture<Outcome> sent) {
-        engine.commands().expectRelease(sent);
-        return sent.thenApply(outcome -> deregistered(name, id, outcome));
     }
 
     /** @param registrationIndex gives the index of the registration when the command is sent */

@@ -1,8 +1,8 @@
 package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.engine.Loop;
 import io.balsa.statemachine.client.engine.Dependents;
-import io.balsa.statemachine.client.engine.Loop;
 import io.balsa.statemachine.session.ServiceHealth;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;

@@ -2,6 +2,7 @@ package io.balsa.statemachine.client.parked;
 
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
@@ -73,7 +74,10 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
         engine.waits().enter(what, result);
         result.whenComplete((answer, failure) -> {
             if (!isOver) {
-                engine.loop().run(this::end);
+                engine.loop().run(() -> {
+                    end();
+                    engine.dependents().remove(this);
+                });
             }
         });
         engine.loop().run(() -> {
@@ -127,7 +131,7 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
             rejected.run();
             return;
         }
-        callbacks.execute(() -> {
+        deliver(() -> {
             if (!result.complete(answer)) {
                 engine.loop().run(rejected);
             }
@@ -138,8 +142,14 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
         RequestException cause =
                 failure instanceof RequestException request ? request : Failures.ofCommand(what, failure);
         if (end()) {
-            callbacks.execute(() -> result.completeExceptionally(cause));
+            deliver(() -> result.completeExceptionally(cause));
         }
+    }
+
+    /** The wait stays a dependent until here, so that a repair finds it if its end is interrupted. */
+    private void deliver(Runnable completion) {
+        callbacks.execute(completion);
+        engine.dependents().remove(this);
     }
 
     /** Ends the wait when the application closes the session. */
@@ -148,13 +158,19 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
         fail(engine.closed(what));
     }
 
+    @Override
+    public final void repair() {
+        end();
+        deliver(() ->
+                result.completeExceptionally(Failures.ofCommand(what, new OutcomeUnknownException(Engine.REPAIRED))));
+    }
+
     /** @return false if the wait was over before */
     private boolean end() {
         boolean isFirst = !isOver;
         isOver = true;
         cancelTimeout.run();
         stopAsking();
-        engine.dependents().remove(this);
         ended();
         return isFirst;
     }
@@ -172,7 +188,7 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
                     parked.cancel(false);
                 }
             };
-            parked.whenComplete((answer, failure) -> {
+            engine.loop().follow(parked, (answer, failure) -> {
                 if (failure == null) {
                     answer.ifPresent(answered);
                 } else if (!parked.isCancelled()) {

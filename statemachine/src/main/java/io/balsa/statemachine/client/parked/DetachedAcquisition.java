@@ -49,6 +49,7 @@ public final class DetachedAcquisition {
     private final CompletableFuture<Optional<LockGrant>> result = new CompletableFuture<>();
     private volatile Optional<SessionOpener.Opened> present = Optional.empty();
     private volatile long renewedNanos;
+    private volatile long holder;
     private volatile CompletableFuture<?> parked = CompletableFuture.completedFuture(null);
     /** Whether the cluster may have granted the lock, or may grant it yet. */
     private volatile boolean mayHaveLock;
@@ -88,7 +89,7 @@ public final class DetachedAcquisition {
     /** Ends the wait or releases the lock, unless a copy of the request may rely on it. */
     public void giveBack() {
         if (!isRepeatable) {
-            present.ifPresent(opened -> leases.close(opened.id()));
+            present.ifPresent(leases::close);
         }
     }
 
@@ -149,7 +150,7 @@ public final class DetachedAcquisition {
 
     private void ask(SessionOpener.Opened opened) {
         if (isWanted(opened)) {
-            then(leases.ask(opened.id(), request, remainingMillis()), outcome -> answered(opened, outcome));
+            then(leases.ask(opened, request, remainingMillis()), outcome -> answered(opened, outcome));
         }
     }
 
@@ -165,6 +166,7 @@ public final class DetachedAcquisition {
 
     private void answered(SessionOpener.Opened opened, Outcome outcome) {
         Result answer = outcome.result();
+        holder = answer.getHolder();
         mayHaveLock = answer.hasLockGranted() || answer.hasLockQueued();
         if (answer.hasLockGranted()) {
             LockId id = id(opened, answer.getLockGranted().getToken());
@@ -182,13 +184,13 @@ public final class DetachedAcquisition {
             begin();
         } else {
             // A copy of the request would get the same refusal.
-            leases.close(opened.id());
+            leases.close(opened);
             throw refusal(answer);
         }
     }
 
     private LockId id(SessionOpener.Opened opened, long token) {
-        return new LockId(request.name(), opened.id(), DetachedLeases.HOLDER, token);
+        return new LockId(request.name(), opened.id(), holder, token);
     }
 
     private void await(SessionOpener.Opened opened, long index) {
@@ -197,7 +199,7 @@ public final class DetachedAcquisition {
         }
         long totalNanos = Math.min(Durations.toNanos(untilRenewal()), giveUpNanos - runtime.nanoTime() + 1);
         CompletableFuture<Optional<Answer>> query =
-                leases.await(request.name(), opened.id(), index, LONGEST_POLL, Duration.ofNanos(totalNanos));
+                leases.await(request.name(), opened.id(), holder, index, LONGEST_POLL, Duration.ofNanos(totalNanos));
         parked = query;
         if (result.isDone()) {
             query.cancel(false);
@@ -269,7 +271,7 @@ public final class DetachedAcquisition {
 
     /** The session does not have the lock, and can't get it. Asks again if that was the result of an earlier copy of the request. */
     private void missed(SessionOpener.Opened opened) {
-        CompletableFuture<?> closed = leases.close(opened.id());
+        CompletableFuture<?> closed = leases.close(opened);
         if (!DetachedLeases.isNew(opened) || remainingMillis() > 0) {
             closed.whenComplete((done, failure) -> begin());
         } else {

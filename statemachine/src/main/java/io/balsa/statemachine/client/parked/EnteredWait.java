@@ -120,7 +120,7 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
         }
         Place asked = begun.get();
         BooleanSupplier isWanted = () -> isWaiting() && change(asked, Phase.QUEUED, Phase.ASKED);
-        open.send(entering(asked), Retry.UNTIL_KNOWN, isWanted).whenComplete((outcome, failure) -> {
+        engine.loop().follow(open.send(entering(asked), Retry.UNTIL_KNOWN, isWanted), (outcome, failure) -> {
             if (isPresent(asked, Phase.QUEUED)) {
                 // It was not sent: the caller has given up, or the session has ended.
                 asked.sessionEnded();

@@ -204,9 +204,10 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
                 .setTtlMillis(Durations.toMillis(ttl))
                 .build();
         Operation operation = Operation.upkeep(what, builder -> builder.setRenewLock(command));
-        asked.open
-                .send(operation, Retry.UNTIL_TIMEOUT)
-                .whenComplete((outcome, failure) -> renewed(asked, token, outcome, failure));
+        engine.loop()
+                .follow(
+                        asked.open.send(operation, Retry.UNTIL_TIMEOUT),
+                        (outcome, failure) -> renewed(asked, token, outcome, failure));
     }
 
     private void renewed(Place asked, long token, Outcome outcome, Throwable failure) {

@@ -3,6 +3,7 @@ package io.balsa.statemachine.client.parked;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
@@ -19,6 +20,7 @@ import io.balsa.statemachine.session.WatchListener;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -59,7 +61,8 @@ abstract class WatchLoop implements Dependents.Dependent {
     private final String what;
     private final boolean waitsForRight;
     private final WatchListener listener;
-    private final SessionRuntime.WatchExecutor executor;
+    private final SessionRuntime.WatchExecutor lane;
+    private final Executor executor = this::onLane;
     private volatile boolean closed;
     private volatile RequestException sessionEnd;
     /** The answers that the server pushes; null if it keeps no query. */
@@ -80,6 +83,9 @@ abstract class WatchLoop implements Dependents.Dependent {
     private int history;
     private boolean over;
 
+    /** Counts the steps. After a repair, the continuations of an earlier one must not go on. */
+    private int round;
+
     /**
      * @param what the name of the watch in messages, for example {@code watch lock 'orders'}
      * @param listener hears when the watch has failed
@@ -89,7 +95,7 @@ abstract class WatchLoop implements Dependents.Dependent {
         this.what = what;
         this.waitsForRight = listener.waitsForRight();
         this.listener = listener;
-        this.executor = engine.runtime().watchExecutor(name);
+        this.lane = engine.runtime().watchExecutor(name);
         this.history = engine.history();
     }
 
@@ -107,6 +113,17 @@ abstract class WatchLoop implements Dependents.Dependent {
 
     /** Called when there was no other change up to a log index. */
     void advance(long index) {}
+
+    /** A task that fails outside the listener may leave the watch without a query, so the client repairs it. */
+    private void onLane(Runnable task) {
+        lane.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error defect) {
+                engine.loop().failed(defect);
+            }
+        });
+    }
 
     final Engine engine() {
         return engine;
@@ -131,6 +148,11 @@ abstract class WatchLoop implements Dependents.Dependent {
     @Override
     public final void sessionEnded() {
         sessionEnd = engine.closed(what);
+        stopAsking();
+    }
+
+    @Override
+    public final void repair() {
         stopAsking();
     }
 
@@ -288,8 +310,10 @@ abstract class WatchLoop implements Dependents.Dependent {
         if (over) {
             return;
         }
+        round++;
         try {
             if (goesOn()) {
+                endQuery(query -> query.cancel(false));
                 if (beginsAnew()) {
                     history = engine.history();
                     beginAnew();
@@ -321,12 +345,21 @@ abstract class WatchLoop implements Dependents.Dependent {
         } catch (RuntimeException e) {
             LOG.error("{} in session {}: the listener failed at the end of the watch", what, engine.id(), e);
         } finally {
-            executor.close();
+            lane.close();
         }
     }
 
     private void fail(Throwable failure) {
-        LOG.error("{} in session {} ends: the listener failed", what, engine.id(), failure);
+        if (failure instanceof OutOfMemoryError && goesOn()) {
+            // Nothing is wrong with the watch, but its listener may have missed a change.
+            FullHeap.log(LOG, "{} restarts with the current state, since the heap was full", what, failure);
+            round++;
+            askAnew();
+            beginAnew();
+            retryLater();
+            return;
+        }
+        FullHeap.log(LOG, "{} ends: the listener failed", what + " in session " + engine.id(), failure);
         end(Wire.withCause(new NotAppliedException(what + " ends: the listener failed with " + failure), failure));
     }
 
@@ -337,21 +370,22 @@ abstract class WatchLoop implements Dependents.Dependent {
         if (isGivenUp || !goesOn()) {
             answer.cancel(false);
         }
-        answer.whenComplete((value, failure) -> admit(listener instanceof PacedListener ? sizeOf(value) : 0)
+        int current = round;
+        engine.loop().follow(answer, (value, failure) -> admit(listener instanceof PacedListener ? sizeOf(value) : 0)
                 .ifPresentOrElse(
                         release -> executor.execute(() -> {
-                            answered(value, failure, taker);
+                            answered(current, value, failure, taker);
                             release.run();
                         }),
-                        () -> executor.execute(() -> answered(null, null, dropped -> {}))));
+                        () -> executor.execute(() -> answered(current, null, null, dropped -> {}))));
     }
 
-    private <T> void answered(T value, Throwable failure, Consumer<T> taker) {
-        asking = null;
-        following = null;
-        if (over) {
+    private <T> void answered(int ofRound, T value, Throwable failure, Consumer<T> taker) {
+        if (over || ofRound != round) {
             return;
         }
+        asking = null;
+        following = null;
         if (failure == null) {
             isDenied = false;
             take(value, taker);
@@ -382,15 +416,26 @@ abstract class WatchLoop implements Dependents.Dependent {
         if (cause instanceof OlderServerException) {
             unknownQuery();
         }
+        retryLater();
+    }
+
+    private void retryLater() {
         // A watch that is closed cancels its turn, and so leaves it to another.
         CompletableFuture<Void> turn = engine.parked().backOff();
         asking = turn;
-        turn.whenComplete((due, cancelled) -> executor.execute(this::step));
+        int current = round;
+        engine.loop().follow(turn, (due, cancelled) -> executor.execute(() -> stepAfter(current)));
+    }
+
+    private void stepAfter(int ofRound) {
+        if (ofRound == round) {
+            step();
+        }
     }
 
     private <T> void take(T value, Consumer<T> taker) {
         try {
-            if (goesOn()) {
+            if (goesOn() && !beginsAnew()) {
                 taker.accept(value);
             }
         } catch (RuntimeException | Error e) {
@@ -399,7 +444,8 @@ abstract class WatchLoop implements Dependents.Dependent {
         }
         if (listener instanceof PacedListener) {
             // The response is released first, since the next step may wait for its capacity.
-            executor.execute(this::step);
+            int current = round;
+            executor.execute(() -> stepAfter(current));
         } else {
             step();
         }

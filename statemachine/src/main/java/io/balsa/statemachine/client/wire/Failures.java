@@ -133,7 +133,10 @@ public final class Failures {
                         ? olderServer(what)
                         : new InvalidRequestException(what + " was refused: " + error.getMessage());
             case LIMIT -> ofLimit(what, error.getMessage());
-            case LOCKED -> new LockedException(what + " was not applied: " + error.getMessage());
+            case OTHER_GENERATION ->
+                new NotAppliedException(what + " was not answered: " + error.getMessage()
+                        + ", so revisions from before mean nothing there; try again");
+            case LOCKED, BLOCKED -> new LockedException(what + " was not applied: " + error.getMessage());
             case OTHER_GROUP -> new OtherGroupException(what + " was refused: " + error.getMessage());
             case DENIED -> new AccessDeniedException(what + " was refused: " + error.getMessage());
             case OUT_OF_RANGE -> new CounterOverflowException(what + " was refused: " + error.getMessage());
@@ -142,7 +145,7 @@ public final class Failures {
                 new OutcomeUnknownException(
                         what + " was refused, but a copy of it may be applied yet: too many results of"
                                 + " the session are not acknowledged; read the state to find out");
-            case ALREADY_ACKNOWLEDGED, UNSPECIFIED, UNRECOGNIZED ->
+            case ALREADY_ACKNOWLEDGED, OUT_OF_ORDER, UNSPECIFIED, UNRECOGNIZED ->
                 new OutcomeUnknownException(what + ": the cluster no longer has its outcome (" + error.getMessage()
                         + "); read the state to find out");
         };

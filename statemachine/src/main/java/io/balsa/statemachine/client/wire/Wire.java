@@ -1,6 +1,7 @@
 package io.balsa.statemachine.client.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
@@ -23,6 +24,8 @@ import io.balsa.statemachine.session.ServiceEvent;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceList;
 import io.balsa.statemachine.session.ServiceStatus;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,16 +49,40 @@ public final class Wire {
         return query.setVersion(QUERY_VERSION).build().toByteArray();
     }
 
+    /** An encoded query with {@code Query.generation}. Protobuf takes fields in any order. */
+    public static byte[] inGeneration(byte[] query, long generation) {
+        return generation == 0
+                ? query
+                : ByteBuffer.allocate(query.length + 1 + Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .put(query)
+                        .put((byte) (Query.GENERATION_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64))
+                        .putLong(generation)
+                        .array();
+    }
+
     public static Result result(byte[] bytes, String what) {
         try {
             return Result.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw withCause(
-                    new OutcomeUnknownException(what
-                            + ": the result of the cluster can't be read; the cluster may be newer than this client:"
-                            + " update the client, and read the state to find out"),
-                    e);
+            throw withCause(unreadableResult(what), e);
         }
+    }
+
+    /** The result of a command; null if it can't be read. */
+    public static Result resultOrNull(byte[] bytes) {
+        try {
+            return Result.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
+    }
+
+    /** The failure of a command whose result can't be read. */
+    public static RequestException unreadableResult(String what) {
+        return new OutcomeUnknownException(what
+                + ": the result of the cluster can't be read; the cluster may be newer than this client:"
+                + " update the client, and read the state to find out");
     }
 
     /** Why a command was refused; {@code UNSPECIFIED} if it was not, or if the result can't be read. */

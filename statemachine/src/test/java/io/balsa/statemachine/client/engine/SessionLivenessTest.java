@@ -21,7 +21,7 @@ class SessionLivenessTest {
 
     private SessionLiveness liveness(boolean keepAlive) {
         return new SessionLiveness(
-                new Loop(time),
+                time.newLoop(),
                 time,
                 TimeUnit.SECONDS.toNanos(TTL_SECONDS),
                 time.nanoTime(),

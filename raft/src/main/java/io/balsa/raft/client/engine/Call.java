@@ -1,0 +1,605 @@
+package io.balsa.raft.client.engine;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.CallTrace;
+import io.balsa.raft.client.CallTracing;
+import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.MalformedRequestException;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.RequestTrace;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One call of a client: attempts at one server after another, a backoff after all servers have been tried, and exactly one result. It knows
+ * whether any attempt may have had an effect. {@link TimedCall} has its timeouts. Owned by the loop once it is submitted.
+ *
+ * @param <T> the type of the result
+ */
+public abstract class Call<T> extends TimedCall {
+    private static final Runnable NOTHING = Call::doNothing;
+
+    // Of CallList.
+    long number;
+    Call<?> previous;
+    Call<?> next;
+
+    private final CallRoom.Kind kind;
+    private final String subject;
+    private final long bytes;
+    private final CallFuture<T> future = new CallFuture<>(this);
+
+    /** The limit for which it counts until its future completes; null if it is not charged. */
+    private CallRoom room;
+
+    /** The limit for which it counts from its end until its last response; null otherwise. */
+    private CallRoom leftIn;
+
+    private boolean completesInLoop;
+
+    /** Null for most calls, which are not traced. */
+    private CallTrace trace;
+
+    /** Null until the first attempt fails. */
+    private FailedAttempts failures;
+
+    /** Requests of this call without a response. A server that hangs may keep them after the end of the call. */
+    private int unanswered;
+
+    private int attempt;
+
+    /** Null between attempts. Read by any thread. */
+    private volatile String inFlightTo;
+
+    /** Takes back the request of the last attempt. If it was never sent, {@link #responded} learns that before this returns. */
+    private Runnable takeBack = NOTHING;
+
+    /** The number of attempts that may have had an effect. */
+    private int doubts;
+
+    private boolean isLastAttempt;
+    private boolean ended;
+    private T result;
+    private RequestException failure;
+
+    /**
+     * @param kind decides whose limit the call counts for
+     * @param subject the name of the request in messages, such as "the command" or "the read"
+     */
+    Call(Dispatcher dispatcher, CallRoom.Kind kind, String subject, long bytes, long timeoutNanos) {
+        this(dispatcher, kind, subject, bytes, dispatcher.nanoTime(), timeoutNanos);
+    }
+
+    /** @param startNanos the start of its timeout */
+    Call(Dispatcher dispatcher, CallRoom.Kind kind, String subject, long bytes, long startNanos, long timeoutNanos) {
+        super(dispatcher, startNanos, timeoutNanos);
+        this.kind = kind;
+        this.subject = subject;
+        this.bytes = bytes;
+    }
+
+    private static void doNothing() {}
+
+    /** The request for the next attempt. */
+    abstract ClientRequest request(long remainingNanos);
+
+    /** The result of this call if the response is a success; otherwise empty. */
+    abstract Optional<T> success(ClientResponse response);
+
+    /** The servers to try, best first. */
+    List<String> candidates() {
+        return needsLeader()
+                ? dispatcher.endpoints().candidates(true)
+                : dispatcher.endpoints().candidatesForAnyRead(dispatcher.nanoTime());
+    }
+
+    /** Whether the request should go to the leader. */
+    boolean needsLeader() {
+        return hasEffect();
+    }
+
+    /**
+     * Whether a success shows that the server is the leader. A follower can serve a read after it has asked its leader, and after a request
+     * of an administrator another server may lead.
+     */
+    boolean provesLeader() {
+        return false;
+    }
+
+    /** Whether an attempt without a response may have had an effect. */
+    private boolean hasEffect() {
+        return kind == CallRoom.Kind.UPKEEP || kind == CallRoom.Kind.COMMAND;
+    }
+
+    /** Whether the call may be sent again although an earlier attempt may have had its effect. Asked only when the attempt is given up. */
+    boolean isRepeatable() {
+        return false;
+    }
+
+    /** Whether the call fails once each server was tried, instead of backing off. */
+    boolean hasOneRound() {
+        return false;
+    }
+
+    /** What a response means for this call. */
+    ClientResponse interpret(String address, ClientResponse response) {
+        return response;
+    }
+
+    /** The failure of this call after a response that rules out a retry; otherwise empty. */
+    Optional<RequestException> rejectionOf(ClientResponse response) {
+        return FailedAttempts.rejectionOf(subject, response);
+    }
+
+    /** Called after a failed attempt. If true, the call does not retry by itself, and waits until it is {@linkplain #resume resumed}. */
+    boolean waitsForItsTurn() {
+        return false;
+    }
+
+    /** The backoff before the next attempt; 0 for none. */
+    long backoffNanos(int retries) {
+        return dispatcher.retryDelays().delayNanos(retries, dispatcher.nanoTime());
+    }
+
+    /** Called once when the call has ended. */
+    void ended() {}
+
+    final CallRoom.Kind kind() {
+        return kind;
+    }
+
+    final CompletableFuture<T> future() {
+        return future;
+    }
+
+    final long bytes() {
+        return bytes;
+    }
+
+    /** Counts this call for a limit, and returns whether it is within it. */
+    final boolean charge(CallRoom limit) {
+        room = limit;
+        return limit.enter(bytes);
+    }
+
+    /** For a call whose continuations use the state of the loop. */
+    final void completeInLoop() {
+        completesInLoop = true;
+    }
+
+    /** Called on the thread of the caller, whose span it continues. */
+    final void traceIfWanted(CallTracing tracing) {
+        if (tracing.isWanted()) {
+            trace = tracing.begin(request(timeoutNanos));
+        }
+    }
+
+    /** The trace for the requests of this call. */
+    final RequestTrace trace() {
+        return trace == null ? RequestTrace.NONE : trace;
+    }
+
+    @Override
+    final boolean hasEnded() {
+        return ended;
+    }
+
+    @Override
+    final boolean isInFlight() {
+        return inFlightTo != null;
+    }
+
+    /** Whether an attempt that is over may have had an effect. */
+    final boolean isInDoubt() {
+        return doubts > 0;
+    }
+
+    /** The server that has the call now. May be called from any thread. */
+    final Optional<String> server() {
+        return Optional.ofNullable(inFlightTo);
+    }
+
+    /** What the servers have said so far; null if no attempt has failed. */
+    FailedAttempts reasons() {
+        return failures;
+    }
+
+    /** Whether the last response said that a server has too many requests. */
+    final boolean isBusy() {
+        return reasons() != null && reasons().isBusy();
+    }
+
+    // ---- attempts --------------------------------------------------------------------------------------------------
+
+    final void start() {
+        if (ended) {
+            return;
+        }
+        if (kind != CallRoom.Kind.COMMAND
+                || !needsLeader()
+                || !dispatcher.route().defers(this)) {
+            attemptLeader();
+        }
+    }
+
+    /** Sends a call that has waited for its turn. An attempt from before the wait is replaced if that is safe. */
+    final void resume() {
+        if (isInFlight() && isRepeatable()) {
+            giveUpAttempt();
+        }
+        if (failures != null) {
+            failures.beginRound();
+        }
+        start();
+    }
+
+    /** Tries the server that leads or forwards, or else any. */
+    final void attemptLeader() {
+        String leader = needsLeader() ? dispatcher.endpoints().leader().orElse(null) : null;
+        if (leader == null) {
+            attemptNext();
+        } else {
+            attempt(leader);
+        }
+    }
+
+    /** Tries the best server that has not failed in this round. If all have, backs off before the next round. */
+    private void attemptNext() {
+        for (String candidate : candidates()) {
+            if (failures == null || !failures.hasTriedInThisRound(candidate)) {
+                attempt(candidate);
+                return;
+            }
+        }
+        if (hasOneRound()) {
+            endUnserved("no server could serve it");
+        } else {
+            backOff(this::attemptNext);
+        }
+    }
+
+    private void backOff(Runnable retry) {
+        if (!ended) {
+            long delayNanos = backoffNanos(failures().pause());
+            if (delayNanos == 0) {
+                retry.run();
+            } else {
+                dispatcher.loop().schedule(delayNanos, retry);
+            }
+        }
+    }
+
+    private void attempt(String address) {
+        if (ended || isLastAttempt || isInFlight()) {
+            return;
+        }
+        long remainingNanos = startAttemptClock();
+        if (remainingNanos <= 0 && !outlastsTimeout()) {
+            return; // The timeout is due and ends the call.
+        }
+        if (future.isDone()) {
+            end(null, new NotAppliedException(subject + " was cancelled"));
+            return;
+        }
+        int current = ++attempt;
+        inFlightTo = address;
+        takeBack = NOTHING;
+        unanswered++;
+        if (trace != null) {
+            trace.sentTo(address);
+        }
+        RaftService service;
+        try {
+            service = dispatcher.endpoints().service(address);
+        } catch (RuntimeException noService) {
+            responded(current, address, new ClientResponse.Unavailable(String.valueOf(noService.getMessage())));
+            return;
+        }
+        sentOver(service);
+        send(current, address, service, request(remainingNanos));
+    }
+
+    private void send(int current, String address, RaftService service, ClientRequest request) {
+        LeaderRoute route = dispatcher.route();
+        boolean isForwarded = route.forwards(request);
+        if (request instanceof ClientRequest.Propose command && !isForwarded) {
+            takeBack = dispatcher.runTo(address, service).add(this, current, command);
+            return;
+        }
+
+        CompletableFuture<ClientResponse> response =
+                isForwarded ? route.forward(address, service, request) : service.submit(request);
+        if (hasEffect()) {
+            takeBack = () -> service.takeBack(response);
+        }
+        Loop loop = dispatcher.loop();
+        loop.follow(
+                response,
+                (answer, thrown) -> loop.run(() -> {
+                    ClientResponse known = thrown == null ? answer : new ClientResponse.Unknown("no answer: " + thrown);
+                    if (isForwarded) {
+                        route.responded(known);
+                    }
+                    responded(current, address, known);
+                }));
+    }
+
+    /** Gives up the current attempt. It counts as one that may have had an effect, unless its request was never sent. */
+    private void giveUpAttempt() {
+        endAttempt();
+        doubt();
+        takeBack.run();
+    }
+
+    /** Takes back the current attempt if its request still waits for a connection. Its response then comes at once. */
+    final void takeBackIfUnsent() {
+        takeBack.run();
+    }
+
+    private void endAttempt() {
+        failures().addToRound(inFlightTo);
+        inFlightTo = null;
+    }
+
+    /** Notes that the last attempt may have had an effect. */
+    private void doubt() {
+        doubts += hasEffect() ? 1 : 0;
+    }
+
+    private FailedAttempts failures() {
+        if (failures == null) {
+            failures = new FailedAttempts();
+        }
+        return failures;
+    }
+
+    // ---- responses -------------------------------------------------------------------------------------------------
+
+    /** Takes the one response to an attempt. */
+    final void responded(int which, String address, ClientResponse response) {
+        if (--unanswered == 0 && leftIn != null) {
+            leftIn.leave(bytes);
+            leftIn = null;
+        }
+        Endpoints endpoints = dispatcher.endpoints();
+        endpoints.heard(address);
+        ClientResponse meaning = ended ? response : interpret(address, response);
+        // The connection itself reports the other two, without an answer of the server.
+        if (!(meaning instanceof ClientResponse.Unknown || meaning instanceof ClientResponse.Unavailable)) {
+            endpoints.answered(address);
+        }
+        Optional<T> success = success(meaning);
+        if (success.isPresent()) {
+            dispatcher.retryDelays().served();
+            // A late response to an attempt that was given up is a success too.
+            if (provesLeader()) {
+                endpoints.provedLeader(address);
+            } else if (needsLeader()) {
+                endpoints.perhapsLeader(address);
+            }
+            end(success.get(), null);
+        } else if (!ended) {
+            attemptFailed(which, address, meaning);
+        }
+    }
+
+    private void attemptFailed(int which, String address, ClientResponse response) {
+        if (trace != null) {
+            trace.failedAt(address, FailedAttempts.describe(response));
+        }
+        boolean isCertain = FailedAttempts.isCertainlyNotApplied(response);
+        if (which != attempt || !isInFlight()) {
+            // The attempt was given up. If it certainly had no effect, it no longer counts as uncertain.
+            if (isCertain) {
+                doubts -= hasEffect() ? 1 : 0;
+                failures().remember(address, FailedAttempts.describe(response));
+            }
+            return;
+        }
+        noteProgress();
+        boolean wasReplaced = wasConnectionReplaced();
+        endAttempt();
+        failures.remember(address, response);
+        if (!isCertain) {
+            doubt();
+        }
+        Optional<RequestException> rejection = rejectionOf(response);
+        if (rejection.isPresent()) {
+            rejected(FailedAttempts.describe(response), rejection.get());
+        } else if (!isRepeatable() && (doubts > 0 || !hasEffect())) {
+            endUnserved("it can't be tried again");
+        } else if (!waitsForItsTurn()) {
+            retry(address, response, wasReplaced);
+        }
+    }
+
+    private void retry(String address, ClientResponse response, boolean wasReplaced) {
+        if (response instanceof ClientResponse.NotLeader notLeader) {
+            dispatcher.endpoints().notLeader(address);
+            redirect(address, notLeader.leader());
+        } else if (response instanceof ClientResponse.Busy) {
+            backOff(() -> attempt(address));
+        } else if (wasReplaced) {
+            // The server has just responded on the new connection, while those to the others may be dead too.
+            attempt(address);
+        } else {
+            dispatcher.endpoints().notLeader(address);
+            attemptNext();
+        }
+    }
+
+    private void redirect(String from, Optional<LeaderHint> hint) {
+        Endpoints endpoints = dispatcher.endpoints();
+        if (hint.isPresent() && endpoints.areAllRemote()) {
+            if (failures.mayForward(from, hint.get())) {
+                dispatcher.route().follow(from, hint.get(), this);
+                return;
+            } else if (hint.get().canForward()) {
+                attemptNext();
+                return;
+            }
+        }
+        String to = hint.map(LeaderHint::clientAddress).orElse("");
+        // A hint at a server that has just denied that it leads is worth no more than any other server.
+        if (!to.equals(from) && endpoints.mayConnectTo(to) && failures.mayFollowHintTo(to)) {
+            endpoints.leader(to);
+            attempt(to);
+        } else {
+            attemptNext();
+        }
+    }
+
+    // ---- silence ---------------------------------------------------------------------------------------------------
+
+    /** Whether this call has been waiting for a server since before the given time. */
+    final boolean hasWaitedFor(String address, long sinceNanos) {
+        return address.equals(inFlightTo) && attemptBeganBy(sinceNanos);
+    }
+
+    /** Sends the call to the next leader, because the old one does not respond. */
+    final void leave(String silent, String successor) {
+        if (silent.equals(inFlightTo) && needsLeader() && isRepeatable()) {
+            failures().remember(silent, "no answer, and " + successor + " leads now");
+            giveUpAttempt();
+            if (!ended && !waitsForItsTurn()) {
+                attempt(successor);
+            }
+        }
+    }
+
+    /** Tries the next server, because this one takes too long. Its process may be stopped. */
+    @Override
+    final void onAttemptTimeout() {
+        if (hasEffect() && !isRepeatable()) {
+            takeBackIfUnsent();
+            return;
+        }
+        String problem = linkProblem();
+        String address = inFlightTo;
+        failures()
+                .remember(
+                        address,
+                        "no answer for " + inWords(attemptTimeoutNanos()) + (problem.isEmpty() ? "" : ": " + problem));
+        giveUpAttempt();
+        if (!ended && !waitsForItsTurn()) {
+            dispatcher.endpoints().notLeader(address);
+            dispatcher.endpoints().silent(address, dispatcher.nanoTime());
+            attemptNext();
+        }
+    }
+
+    /** Whether the call goes on although its timeout is over. */
+    boolean outlastsTimeout() {
+        return false;
+    }
+
+    @Override
+    void onTimeout() {
+        endUnserved(
+                hasUsedAllTransferTime()
+                        ? "the link to the server is too slow: data moved for " + inWords(MAX_TRANSFER_NANOS)
+                                + ", which is the limit, and no response came; a retry can succeed with less data in flight"
+                        : "no " + (needsLeader() ? "leader" : "server") + " answered within " + inWords(timeoutNanos));
+    }
+
+    // ---- the end ---------------------------------------------------------------------------------------------------
+
+    /** Called before the call is abandoned together with others. */
+    final void forbidAttempts() {
+        isLastAttempt = true;
+    }
+
+    /** Ends the call before its timeout. It fails with what is known about its attempts. */
+    final void abandon(String reason) {
+        if (!ended) {
+            endUnserved(reason);
+        } else if (number != 0) {
+            // A failure has interrupted its end.
+            finish();
+        }
+    }
+
+    /** Ends the call before its first attempt, because the request itself is wrong. */
+    final void refuse(String reason) {
+        end(null, new MalformedRequestException(subject + " was refused: " + reason));
+    }
+
+    /** @param rejection the exception of the call, unless an earlier attempt may have been applied */
+    void rejected(String reason, RequestException rejection) {
+        if (doubts > 0) {
+            endUnserved(reason);
+        } else {
+            end(null, rejection);
+        }
+    }
+
+    private void endUnserved(String reason) {
+        isLastAttempt = true;
+        boolean wasInFlight = isInFlight();
+        if (wasInFlight) {
+            failures().rememberSilence(inFlightTo, linkProblem());
+            giveUpAttempt();
+        }
+        FailedAttempts reasons = reasons();
+        String why = reasons == null ? reason : reason + reasons;
+        String notApplied = subject + " was not " + (hasEffect() ? "applied" : "served") + ": ";
+        RequestException exception = doubts > 0
+                ? new OutcomeUnknownException(subject + " may or may not have been applied: " + why)
+                : isBusy() && !wasInFlight
+                        ? new BusyException(notApplied + why)
+                        : new NotAppliedException(notApplied + why);
+        end(null, Dispatcher.because(exception, why));
+    }
+
+    private void end(T value, RequestException exception) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        result = value;
+        failure = exception;
+        inFlightTo = null;
+        takeBack = NOTHING;
+        stopClocks();
+        if (room != null && unanswered > 0) {
+            leftIn = dispatcher.leftRequests(kind);
+            leftIn.enter(bytes);
+        }
+        if (trace != null) {
+            trace.ended(Optional.ofNullable(exception));
+        }
+        ended();
+        finish();
+    }
+
+    /** The call stays listed until its result is passed on, so that a repair can find it. */
+    private void finish() {
+        deliver(result, failure);
+        dispatcher.pending().remove(this);
+    }
+
+    /** Passes on the result, or else the failure. */
+    void deliver(T value, RequestException exception) {
+        Runnable completion = () -> {
+            // The call counts for its limit until its future completes. If the executor is stuck, new calls
+            // therefore fail, and its queue does not grow.
+            if (room != null) {
+                room.leave(bytes);
+                room = null;
+            }
+            Futures.complete(future, value, exception);
+        };
+        if (completesInLoop) {
+            completion.run();
+        } else {
+            dispatcher.complete(completion);
+        }
+    }
+}

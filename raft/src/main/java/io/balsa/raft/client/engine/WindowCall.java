@@ -1,0 +1,188 @@
+package io.balsa.raft.client.engine;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.port.Backoff;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import java.util.Optional;
+
+/** A command that has a number in its {@link CommandWindow}. Its {@link CommandOrder} says when it is sent. */
+final class WindowCall extends Call<ClientResponse.Applied> {
+    private static final Backoff WHILE_BLOCKED = Backoff.ofMillis(2, 200);
+    private static final String OUT_OF_ORDER = "an earlier command of the session has not arrived";
+    private static final String BLOCKED = "the state machine can't execute it yet";
+
+    final Entrant entrant;
+    final long sequence;
+
+    // Of CommandOrder.
+    WindowCall earlier;
+    WindowCall later;
+    boolean isOrdered;
+    boolean isSent;
+    long lastWrite;
+    long lastOrdinary;
+
+    private final CommandWindow window;
+    private final CommandOrder order;
+    private final CommandWindow.Slot slot;
+
+    /** Of the last response. */
+    private Entrant.Verdict verdict = Entrant.Verdict.FINAL;
+
+    private boolean hadPredecessor;
+    private boolean wasUpkeep;
+    private boolean givesUp;
+    private boolean isRejected;
+    private boolean isNoOp;
+
+    WindowCall(
+            Dispatcher dispatcher, CommandWindow window, CommandOrder order, Entrant entrant, CommandWindow.Slot slot) {
+        super(
+                dispatcher,
+                CallRoom.Kind.COMMAND,
+                "the command",
+                entrant.bytes(),
+                entrant.sinceNanos,
+                window.timeoutNanos());
+        this.window = window;
+        this.order = order;
+        this.entrant = entrant;
+        this.slot = slot;
+        this.sequence = slot.sequence;
+    }
+
+    static boolean isUpkeep(Entrant entrant) {
+        return entrant.rank() == Entrant.Rank.RELEASE || entrant.rank() == Entrant.Rank.RENEWAL;
+    }
+
+    @Override
+    ClientRequest.Propose request(long remainingNanos) {
+        long after = !isOrdered ? Entrant.UNORDERED : earlier == null ? 0 : earlier.sequence;
+        hadPredecessor = after > 0;
+        // Upkeep overtakes on links and in servers, so a release goes as such only if nothing else is ahead of it.
+        boolean isUpkeep = isRepeatable() && isUpkeep(entrant) && (!isOrdered || order.isPast(lastOrdinary));
+        wasUpkeep |= isUpkeep;
+        return new ClientRequest.Propose(
+                entrant.encode(sequence, after, Math.min(window.acknowledged(), sequence - 1)), isUpkeep, trace());
+    }
+
+    @Override
+    ClientResponse interpret(String address, ClientResponse response) {
+        givesUp = false;
+        verdict = response instanceof ClientResponse.Applied applied ? entrant.judge(applied) : Entrant.Verdict.FINAL;
+        if (verdict == Entrant.Verdict.FINAL) {
+            return response;
+        }
+        String reason = verdict == Entrant.Verdict.BLOCKED ? BLOCKED : OUT_OF_ORDER;
+        if (wasUpkeep) {
+            // A slow link sends upkeep twice, and the other copy may still be applied.
+            return new ClientResponse.Unknown(reason);
+        }
+        givesUp = verdict == Entrant.Verdict.BLOCKED && order.isBlockedTooLong(this) && entrant.hasTimeout();
+        return new ClientResponse.Busy(reason);
+    }
+
+    @Override
+    Optional<ClientResponse.Applied> success(ClientResponse response) {
+        return response instanceof ClientResponse.Applied applied ? Optional.of(applied) : Optional.empty();
+    }
+
+    @Override
+    Optional<RequestException> rejectionOf(ClientResponse response) {
+        return givesUp ? Optional.of(new BusyException(BLOCKED)) : super.rejectionOf(response);
+    }
+
+    @Override
+    boolean isRepeatable() {
+        return window.hasSession();
+    }
+
+    @Override
+    boolean provesLeader() {
+        return true;
+    }
+
+    @Override
+    long attemptTimeoutNanos() {
+        return dispatcher.attemptNanos();
+    }
+
+    @Override
+    long progressNanos(long sinceNanos) {
+        return isOrdered ? order.progressNanos(this, sinceNanos) : sinceNanos;
+    }
+
+    @Override
+    boolean waitsForItsTurn() {
+        return isOrdered && order.goBackTo(this);
+    }
+
+    @Override
+    long backoffNanos(int retries) {
+        if (verdict == Entrant.Verdict.BLOCKED) {
+            return WHILE_BLOCKED.delayNanos(retries);
+        }
+        // The predecessor was rejected, and the next attempt names none.
+        return verdict == Entrant.Verdict.OUT_OF_ORDER && hadPredecessor ? 0 : super.backoffNanos(retries);
+    }
+
+    @Override
+    FailedAttempts reasons() {
+        return super.reasons() == null && isOrdered ? order.reasonsOfFirst() : super.reasons();
+    }
+
+    @Override
+    void rejected(String reason, RequestException rejection) {
+        if (isInDoubt() && isRepeatable() && !isNoOp && entrant.becomesNoOp(rejection)) {
+            isNoOp = true;
+            if (!waitsForItsTurn()) {
+                resume();
+            }
+        } else {
+            isRejected = true;
+            super.rejected(reason, rejection);
+        }
+    }
+
+    @Override
+    boolean outlastsTimeout() {
+        return entrant.outlastsTimeout(isInDoubt() || isInFlight());
+    }
+
+    @Override
+    void onTimeout() {
+        if (outlastsTimeout()) {
+            takeBackIfUnsent();
+        }
+        if (hasEnded()) {
+            return;
+        }
+        if (!outlastsTimeout()) {
+            super.onTimeout();
+            return;
+        }
+        extendTimeout();
+        if (!isBusy()) {
+            entrant.overdue();
+        }
+    }
+
+    @Override
+    void deliver(ClientResponse.Applied response, RequestException failure) {
+        if (slot.isFree()) {
+            return;
+        }
+        if (isOrdered && failure == null && !isNoOp) {
+            order.unblock();
+        }
+        window.leave(slot, failure == null || isRejected || verdict == Entrant.Verdict.BLOCKED);
+        if (failure == null) {
+            entrant.applied(sequence, response);
+        } else {
+            entrant.failed(failure);
+        }
+        window.startWaiting();
+    }
+}

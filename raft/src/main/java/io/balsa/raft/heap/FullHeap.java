@@ -1,0 +1,68 @@
+package io.balsa.raft.heap;
+
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+
+/**
+ * Lets a thread outlast a full heap. An application may fill its heap for a moment and then recover. Meanwhile even a log message fails, so a
+ * thread that has caught an {@link OutOfMemoryError} waits here before it repairs anything.
+ */
+public final class FullHeap {
+    private static final int MAX_RUNS = 8;
+    private static final long RETRY_NANOS = 50_000_000;
+
+    /** In small arrays, since a large one may fail in a heap that is only fragmented. */
+    private static final int PROBES = 16;
+
+    private static final int PROBE_BYTES = 64 << 10;
+
+    /** Written so that the compiler keeps the allocation. */
+    @SuppressWarnings("UnusedVariable")
+    private static volatile byte[][] probe;
+
+    private FullHeap() {}
+
+    /** Call this early: a full heap may not have enough left to load the class. */
+    public static void prepare() {
+        LockSupport.parkNanos(0);
+    }
+
+    /** Returns when the heap has capacity again, or at once after any other failure. */
+    public static void outlast(Throwable failure) {
+        boolean isFull = failure instanceof OutOfMemoryError;
+        while (isFull) {
+            try {
+                probe = new byte[PROBES][PROBE_BYTES];
+                probe = null;
+                isFull = false;
+            } catch (OutOfMemoryError stillFull) {
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    /** Runs an idempotent task, and again whenever the heap was full meanwhile. Other causes of that error would not pass, so it gives up in the end. */
+    public static void retry(Runnable task) {
+        for (int runs = 1; ; runs++) {
+            try {
+                task.run();
+                return;
+            } catch (OutOfMemoryError full) {
+                if (runs == MAX_RUNS) {
+                    throw full;
+                }
+                outlast(full);
+            }
+        }
+    }
+
+    /** Logs a failure that a thread survives. Never throws. */
+    public static void log(Logger log, String message, Object argument, Throwable failure) {
+        outlast(failure);
+        try {
+            log.error(message, argument, failure);
+        } catch (RuntimeException | Error again) {
+            outlast(again);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.balsa.statemachine.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.proto.Command;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands of a session take effect in the order of their calls, or not at all. */
+class CommandOrderTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final VirtualTime time = new VirtualTime();
+    private final VirtualCluster cluster = new VirtualCluster(time);
+
+    @BeforeEach
+    void upgrade() {
+        cluster.useNewestFormat(1);
+    }
+
+    private Session open(RaftService way) {
+        return time.await(Session.overAsync(cluster.client(way), SessionOptions.defaults(), () -> {}, time));
+    }
+
+    /** Delivers requests in any order, rejects some, and loses some responses. */
+    private RaftService unreliable(SplittableRandom random) {
+        return request -> {
+            CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+            int fate = random.nextInt(20);
+            time.schedule(
+                    random.nextLong(5_000_000),
+                    () -> response.complete(
+                            fate == 0
+                                    ? new ClientResponse.Busy()
+                                    : cluster.submit(request)
+                                            .thenApply(
+                                                    applied -> fate == 1 ? new ClientResponse.Unknown("lost") : applied)
+                                            .join()));
+            return response;
+        };
+    }
+
+    private static CompletableFuture<Long> put(Session session, String key, String value) {
+        return session.keyValues().putAsync(key, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Optional<KeyValue> get(String key) {
+        return time.await(open(cluster).keyValues().getAsync(key, ReadConsistency.LINEARIZABLE));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void theLastWriteWinsAndAReleaseFollowsItsWrites(long seed) {
+        Session session = open(unreliable(new SplittableRandom(seed)));
+        LockGrant lock = time.await(session.locks().acquireAsync("lock", MINUTE, Duration.ZERO))
+                .orElseThrow();
+        Session next = open(cluster);
+        CompletableFuture<Optional<LockGrant>> handover = next.locks().acquireAsync("lock", MINUTE, MINUTE);
+
+        List<CompletableFuture<Long>> writes = IntStream.range(0, 200)
+                .mapToObj(i -> put(session, "key", "value " + i))
+                .toList();
+        CompletableFuture<Boolean> released = session.locks().releaseAsync(lock.id());
+
+        long token = time.await(handover).orElseThrow().token();
+        assertThat(time.await(released)).isTrue();
+        assertThat(writes.stream().map(time::await).toList()).isSorted().allMatch(revision -> revision < token);
+        assertThat(get("key").orElseThrow().text()).isEqualTo("value 199");
+    }
+
+    @Test
+    void aCommandThatWasGivenUpIsNeverAppliedAfterALaterOne() {
+        List<ClientRequest> delayed = new ArrayList<>();
+        Session session = open(request -> {
+            if (request instanceof ClientRequest.Propose propose
+                    && new String(propose.command(), StandardCharsets.ISO_8859_1).contains("starting")) {
+                delayed.add(request);
+                return new CompletableFuture<>();
+            }
+            return cluster.submit(request);
+        });
+        CompletableFuture<Long> givenUp = put(session, "key", "starting");
+        time.advance(2_000);
+        CompletableFuture<Long> later = put(session, "key", "ready");
+
+        assertThatThrownBy(() -> time.await(givenUp)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(time.await(later)).isPositive();
+        delayed.forEach(request -> assertThat(cluster.submit(request)).isCompleted());
+        assertThat(get("key").orElseThrow().text()).isEqualTo("ready");
+    }
+
+    @Test
+    void aWaitingLockRequestHoldsUpNothing() {
+        time.await(open(cluster).locks().acquireAsync("lock", MINUTE, Duration.ZERO));
+        Session session = open(cluster);
+        CompletableFuture<?> waiting = session.locks().acquireAsync("lock", MINUTE, MINUTE);
+
+        assertThat(time.await(put(session, "key", "value"))).isPositive();
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
+    void theCloseCompletesWhatItHasAccepted() {
+        Session session = open(unreliable(new SplittableRandom(1)));
+        List<CompletableFuture<Long>> writes = IntStream.range(0, 10)
+                .mapToObj(i -> put(session, "key", "value " + i))
+                .toList();
+
+        time.await(session.closeAsync());
+
+        assertThat(writes.stream().map(time::await).toList()).isSorted();
+        assertThat(cluster.commands()).last().matches(Command::hasCloseSession);
+    }
+
+    /** The rejection of a retry says nothing about the attempt before it. */
+    @ParameterizedTest(name = "first attempt applied: {0}")
+    @ValueSource(booleans = {true, false})
+    void aFullStateLeavesNoOutcomeUnknown(boolean isApplied) {
+        AtomicInteger attempts = new AtomicInteger();
+        cluster.refuse(command -> {
+            if (!command.hasPut()) {
+                return Optional.empty();
+            } else if (attempts.getAndIncrement() > 0) {
+                return Optional.of(new ClientResponse.NoRoom("the state is full"));
+            } else if (isApplied) {
+                cluster.executeAgain(command);
+            }
+            return Optional.of(new ClientResponse.Unknown("lost"));
+        });
+
+        Object outcome = time.await(
+                put(open(cluster), "key", "value").handle((revision, failure) -> failure == null ? revision : failure));
+
+        assertThat(outcome).isInstanceOf(isApplied ? Long.class : StateFullException.class);
+        assertThat(get("key").isPresent()).isEqualTo(isApplied);
+    }
+}

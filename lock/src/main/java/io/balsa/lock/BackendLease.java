@@ -5,6 +5,7 @@ import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.lang.StackWalker.StackFrame;
@@ -316,13 +317,19 @@ final class BackendLease implements LockLease {
             again = state == State.RELEASED;
             state = State.RELEASED;
             listeners.clear();
-            stopTimers();
+            cancelExpiry.run();
+            if (!renewsUntilReleased()) {
+                cancelRenewal.run();
+            }
             releasing = result;
             held = holding;
         }
         // Outside of the synchronized block, because continuations of other leases may run here and synchronize on
         // those leases.
         Futures.pass(() -> backend.release(held), result);
+        if (renewsUntilReleased()) {
+            result.whenComplete((released, failure) -> stopRenewals());
+        }
         if (!again) {
             ended();
         }
@@ -380,23 +387,45 @@ final class BackendLease implements LockLease {
         }
     }
 
+    /** A release of Balsa waits behind the session's earlier writes, and the lock must protect these to the end. */
+    private boolean renewsUntilReleased() {
+        return autoRenew && backend instanceof NativeBackend;
+    }
+
+    private synchronized boolean isReleasing() {
+        return state == State.RELEASED && renewsUntilReleased() && !releasing.isDone();
+    }
+
+    private synchronized void stopRenewals() {
+        cancelRenewal.run();
+    }
+
     private void renewByItself() {
         Duration ttl;
+        boolean isReleasing;
         synchronized (this) {
-            if (state != State.HELD) {
+            isReleasing = isReleasing();
+            if (state != State.HELD && !isReleasing) {
                 return;
             }
             ttl = wantedTtl;
+            if (isReleasing) {
+                cancelRenewal = timer.schedule(ttl.toNanos() / RENEW_DIVISOR, this::renewByItself);
+            }
+        }
+        if (isReleasing) {
+            backend.renew(holding(), ttl);
+            return;
         }
         warnIfForgotten();
         beginRenewal(ttl, false).whenComplete((held, failure) -> {
             if (failure != null) {
                 LOG.debug("lock '{}' could not be renewed yet: {}", key(), failure.getMessage());
-                synchronized (this) {
-                    if (state == State.HELD) {
-                        cancelRenewal.run();
-                        cancelRenewal = timer.schedule(ttl.toNanos() / AGAIN_DIVISOR, this::renewByItself);
-                    }
+            }
+            synchronized (this) {
+                if ((failure != null && state == State.HELD) || isReleasing()) {
+                    cancelRenewal.run();
+                    cancelRenewal = timer.schedule(ttl.toNanos() / AGAIN_DIVISOR, this::renewByItself);
                 }
             }
         });
@@ -409,17 +438,35 @@ final class BackendLease implements LockLease {
             if (state != State.HELD) {
                 return false;
             }
-            state = State.LOST;
-            stopTimers();
+            // First: if the heap is full, nothing has changed, and the timer tries again.
             told = List.copyOf(listeners);
+            state = State.LOST;
             listeners.clear();
         }
-        LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), reason);
+        try {
+            stopTimersAndCount(reason);
+        } catch (OutOfMemoryError full) {
+            FullHeap.outlast(full);
+        }
+        for (int i = 0; i < told.size(); i++) {
+            try {
+                call(told.get(i).action);
+            } catch (OutOfMemoryError full) {
+                FullHeap.outlast(full);
+                call(told.get(i).action);
+            }
+        }
+        return true;
+    }
+
+    private void stopTimersAndCount(String reason) {
+        synchronized (this) {
+            stopTimers();
+        }
         meter.lost();
         leases.lost(this);
         ended();
-        told.forEach(listener -> call(listener.action));
-        return true;
+        LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), reason);
     }
 
     private void call(Runnable listener) {

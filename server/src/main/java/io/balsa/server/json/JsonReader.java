@@ -82,9 +82,14 @@ public final class JsonReader {
                             + " characters",
                     e);
         } catch (JsonProcessingException e) {
+            // The parser checks the names of fields itself, and UnicodeText checks the values.
+            boolean isBrokenName = e.getOriginalMessage().contains("surrogate pair in field name")
+                    || e.getOriginalMessage().contains("surrogate in field name");
             throw new IllegalArgumentException(
                     "this is not valid JSON: "
-                            + PLACE.matcher(e.getOriginalMessage()).replaceAll("")
+                            + (isBrokenName
+                                    ? "the name of a field has half of a surrogate pair"
+                                    : PLACE.matcher(e.getOriginalMessage()).replaceAll(""))
                             + (e.getLocation() == null
                                     ? ""
                                     : ", at character " + (e.getLocation().getCharOffset() + 1)),

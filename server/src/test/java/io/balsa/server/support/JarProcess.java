@@ -118,12 +118,14 @@ public final class JarProcess implements AutoCloseable {
 
     /** Starts a program of the tests, such as a client that the test kills. */
     public static JarProcess startClass(Path directory, Class<?> main, List<String> arguments) {
-        return startProgram(
-                directory,
-                Map.of(),
-                List.of(),
-                List.of("-cp", System.getProperty("java.class.path"), main.getName()),
-                arguments);
+        return startClass(directory, List.of(), main, arguments);
+    }
+
+    /** Like the other method, with options for its JVM. */
+    public static JarProcess startClass(Path directory, List<String> options, Class<?> main, List<String> arguments) {
+        List<String> program = new ArrayList<>(options);
+        program.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        return startProgram(directory, Map.of(), List.of(), program, arguments);
     }
 
     /** Runs a shell script to its end. Its last arguments are the command that runs the built jar. */

@@ -1,0 +1,104 @@
+package io.balsa.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.lock.DistributedLock;
+import io.balsa.lock.LockLease;
+import io.balsa.lock.LockOptions;
+import io.balsa.lock.NativeLock;
+import io.balsa.raft.client.RequestException;
+import io.balsa.server.support.JarCluster;
+import io.balsa.server.support.JarProcess;
+import io.balsa.statemachine.session.KeyValueCache;
+import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The heap of an application is full for a while, and then free again. Its client must go on. */
+class FullHeapIT {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theClientRenewsWatchesAndWritesAfterwards() {
+        try (JarCluster cluster = JarCluster.start(directory, 1);
+                JarProcess application = JarProcess.startClass(
+                        directory, List.of("-Xmx48m"), Application.class, List.of(cluster.addresses()))) {
+            application.awaitLine("ready"::equals);
+            for (int i = 0; !application.out().contains("free") && application.isAlive(); i++) {
+                cluster.put("setting/changing", String.valueOf(i));
+            }
+            cluster.put("setting/last", "seen");
+
+            assertThat(application.awaitEnd().succeeded())
+                    .contains("the cache follows", "the lock is renewed", "the lease agrees");
+        }
+    }
+
+    /** Holds a lock and a cache, and writes, while another thread takes all memory that becomes free. */
+    public static final class Application {
+        private static final Duration TTL = Duration.ofSeconds(9);
+        private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+        @SuppressWarnings("UnusedVariable")
+        private static volatile Object hoard;
+
+        private Application() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            SessionOptions options = SessionOptions.builder()
+                    .ttl(TTL)
+                    .openTimeout(JarProcess.PATIENCE)
+                    .requestTimeout(JarProcess.PATIENCE)
+                    .build();
+            try (Session session = Session.connect(arguments[0], options);
+                    DistributedLock locks = NativeLock.on(session, LockOptions.renewing());
+                    KeyValueCache cache = KeyValueCache.open(session.keyValues(), "setting/", JarProcess.PATIENCE)) {
+                LockLease lease = locks.acquire("job", TTL, Duration.ZERO);
+                CountDownLatch lost = new CountDownLatch(1);
+                lease.onLost(lost::countDown);
+                System.out.println("ready");
+                fillHeap();
+                System.out.println("free");
+
+                await().atMost(JarProcess.PATIENCE)
+                        .until(() -> cache.get("last").isPresent());
+                System.out.println("the cache follows");
+                try (LockLease later = await().atMost(JarProcess.PATIENCE)
+                        .ignoreExceptionsInstanceOf(RequestException.class)
+                        .until(
+                                () -> locks.acquire("later", Duration.ofSeconds(3), JarProcess.PATIENCE),
+                                LockLease::isValid)) {
+                    long before = locks.metrics().renewals();
+                    await().atMost(JarProcess.PATIENCE)
+                            .until(() -> locks.metrics().renewals() > before + 1 || !later.isValid());
+                    System.out.println(locks.metrics().renewals() > before ? "the lock is renewed" : "no renewals");
+                }
+                if (lease.isValid() || lost.await(JarProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+                    System.out.println("the lease agrees");
+                }
+            }
+        }
+
+        private static void fillHeap() {
+            int size = 1 << 16;
+            for (long began = System.nanoTime(); System.nanoTime() - began < FULL_NANOS; ) {
+                try {
+                    Object[] link = new Object[size];
+                    link[0] = hoard;
+                    hoard = link;
+                } catch (OutOfMemoryError full) {
+                    size = size > 1 ? size / 2 : 1;
+                }
+            }
+            hoard = null;
+        }
+    }
+}

@@ -15,6 +15,7 @@ import io.balsa.simulation.history.Model;
 import io.balsa.simulation.history.TransactionModel;
 import io.balsa.simulation.history.Verdict;
 import io.balsa.statemachine.CoordinationStateMachine;
+import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.Result;
@@ -47,13 +48,6 @@ final class CoordinationWorkload implements Workload {
     /** The history of read-write locks and semaphores. {@link LockWatch} and {@link LockQueues} check these locks. */
     static final String SHARED_LOCKS = "shared-lock";
 
-    /** What the leader of a real cluster writes by itself. From then on the versions of values count. */
-    private static final byte[] USE_FORMAT = Command.newBuilder()
-            .setVersion(FORMAT)
-            .setUseFormat(UseFormat.newBuilder().setFormat(FORMAT))
-            .build()
-            .toByteArray();
-
     private record CommandId(long session, long sequence) {}
 
     /** The history of one run is short. If checking it takes longer than this, the seed is passed without a verdict. */
@@ -71,6 +65,10 @@ final class CoordinationWorkload implements Workload {
     private final LockQueues queues;
     private final LockObservers observers;
     private final BarrierWatch barriers;
+    private final CallOrder order;
+
+    /** The format that all servers know: the newest one, or one whose servers do not check the order of commands. */
+    private final int format;
 
     /**
      * Whether clients use counters and barriers. Only in half of the runs, so that the other seeds keep their course.
@@ -99,6 +97,8 @@ final class CoordinationWorkload implements Workload {
         this.queues = new LockQueues(context, reference, sessions, observers);
         this.locks = new LockWatch(context, queues);
         this.barriers = new BarrierWatch(context);
+        this.order = new CallOrder(context);
+        this.format = context.random("format").nextInt(4) == 0 ? FORMAT : FormatVersions.COMMAND;
         this.counts = context.random("counting").nextBoolean();
         this.transacts = context.random("transacting").nextBoolean();
     }
@@ -185,7 +185,7 @@ final class CoordinationWorkload implements Workload {
                 .requestTimeout(Duration.ofMillis(process.random().nextLong(1_000, 4_000)))
                 .clientName(process.name())
                 .build();
-        if (transacts && !countsVersions) {
+        if ((transacts || format > FORMAT) && !countsVersions) {
             countVersions(client, options.requestTimeout());
         }
         CompletableFuture<?> unused = Session.overAsync(client, options, client::close, process.sessionRuntime())
@@ -196,12 +196,20 @@ final class CoordinationWorkload implements Workload {
                         CoordinationClient begun = new CoordinationClient(this, process, session);
                         clients.put(process.name(), begun);
                         begun.begin();
+                        order.begin(
+                                begun, context.random("bursts of " + process.name() + " in session " + session.id()));
                     }
                 });
     }
 
-    private static void countVersions(RaftClient client, Duration timeout) {
-        CompletableFuture<?> unused = client.propose(USE_FORMAT, timeout, false);
+    /** Sends what the leader of a real cluster writes by itself. From then on the versions of values count. */
+    private void countVersions(RaftClient client, Duration timeout) {
+        byte[] command = Command.newBuilder()
+                .setVersion(format)
+                .setUseFormat(UseFormat.newBuilder().setFormat(format).setGeneration(1))
+                .build()
+                .toByteArray();
+        CompletableFuture<?> unused = client.propose(command, timeout, false);
     }
 
     @Override
@@ -235,6 +243,12 @@ final class CoordinationWorkload implements Workload {
                 return;
             }
             sessions.executed(entry, command, answer);
+            order.opened(entry, answer.getSessionOpened());
+            if (answer.getHolder() != 0) {
+                command = command.toBuilder()
+                        .setAcquireLock(command.getAcquireLock().toBuilder().setHolder(answer.getHolder()))
+                        .build();
+            }
             if (command.hasInNewSession() && !answer.hasSessionOpened()) {
                 command = command.toBuilder().setSession(entry.index()).build();
             }
@@ -243,11 +257,12 @@ final class CoordinationWorkload implements Workload {
             }
             Error.Code error = answer.getError().getCode();
             CommandId id = new CommandId(command.getSession(), command.getSequence());
-            if (error == Error.Code.TOO_MANY_OUTSTANDING) {
+            if (error == Error.Code.TOO_MANY_OUTSTANDING || error == Error.Code.OUT_OF_ORDER) {
                 return; // The state machine does not remember it, so it may be executed again when it is repeated.
             }
             byte[] before = results.putIfAbsent(id, result);
             if (before == null) {
+                order.executed(entry, command, answer);
                 keys.executed(entry, command, answer);
                 queues.executed(entry, command, answer);
                 barriers.executed(entry, command, answer);

@@ -95,7 +95,9 @@ public enum Fault {
     /** In a cluster of its own, the connections of a session are dropped silently, as by a NAT. New connections work. */
     BLACK_HOLE,
     /** In a cluster of its own, a session writes and reads more than its link carries within its TTL. */
-    SLOW_LINK;
+    SLOW_LINK,
+    /** In a cluster of its own, all servers lose their data and bootstrap again, several times, while clients stay connected. */
+    LOST_DATA;
 
     /** The name on the command line, such as {@code one-way-cut}. */
     public String spelling() {

@@ -55,6 +55,8 @@ record FaultPlan(
     private static final int SEEDS_WITH_A_GROUP_TO_LOSE = 12;
     /** One seed in this number, among those with all faults, ends with restored clusters. */
     private static final int SEEDS_PER_RESTORED_CLUSTER = 4;
+
+    private static final int SEEDS_PER_LOST_DATA = 16;
     /** The faults that need clusters of their own. One seed in so many, among those with all faults, ends with each. */
     private static final Map<Fault, Integer> SEEDS_PER_SCENARIO =
             new EnumMap<>(Map.of(Fault.STRANDED_CHANGE, 8, Fault.FULL_STATE, 64, Fault.OLDER_VERSION, 32));
@@ -82,6 +84,7 @@ record FaultPlan(
             // These need no draw here, so that the other faults keep their course.
             boolean isDrawnLast = fault == Fault.EDITED_LIST
                     || fault == Fault.ONE_REACHABLE_NODE
+                    || fault == Fault.LOST_DATA
                     || SEEDS_PER_SCENARIO.containsKey(fault)
                     || SEEDS_PER_LINK_SCENARIO.containsKey(fault);
             if (fault == Fault.RESTORED_CLUSTER || (!isDrawnLast && random.nextInt(100) < percent)) {
@@ -130,6 +133,7 @@ record FaultPlan(
             kinds.add(Fault.ONE_REACHABLE_NODE);
         }
         SEEDS_PER_LINK_SCENARIO.forEach(drawScenario);
+        drawScenario.accept(Fault.LOST_DATA, SEEDS_PER_LOST_DATA);
         return plan;
     }
 

@@ -40,7 +40,7 @@ final class GatedCluster {
                 SimulationOptions.builder().faults(FAULTS).nodes(3).build();
         this.cluster = new Cluster(
                 world, options, FaultPlan.draw(world.random("plan"), options).forScenario(0));
-        this.gates = new Gates(world);
+        this.gates = new Gates(world, world.random("generation ids"));
         cluster.useGates(gates);
     }
 

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
@@ -42,12 +43,15 @@ final class Gates {
     private static final int OLDER_FORMAT = FormatVersions.WITH_TRANSACTIONS - 1;
 
     private final World world;
+    private final SplittableRandom generations;
     private final Set<NodeId> older = new HashSet<>();
     private final Set<NodeId> everUpgraded = new HashSet<>();
     private final Map<Long, LogEntry> firstByFormat = new HashMap<>();
 
-    Gates(World world) {
+    /** @param generations the source of the ids that new clusters get */
+    Gates(World world, SplittableRandom generations) {
         this.world = world;
+        this.generations = generations;
     }
 
     /** Installs the older or the current version for the next start of a server that is down. */
@@ -74,8 +78,13 @@ final class Gates {
         everUpgraded.add(node.id());
         MemoryBudget memory =
                 new MemoryBudget(MemoryBudget.MIN_HEAP_BYTES, MemoryBudget.MIN_HEAP_BYTES, MAX_STATE_BYTES);
-        CommandGate gate =
-                new CommandGate(node.id(), raft, (CoordinationStateMachine) machine, memory, UnaryOperator.identity());
+        CommandGate gate = new CommandGate(
+                node.id(),
+                raft,
+                (CoordinationStateMachine) machine,
+                memory,
+                UnaryOperator.identity(),
+                generations::nextLong);
         gate.join(raft, new Handshakes(node.directory()));
         return new RaftService() {
             @Override

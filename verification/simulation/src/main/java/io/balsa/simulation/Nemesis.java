@@ -55,7 +55,8 @@ final class Nemesis {
                         FULL_STATE,
                         BLACK_HOLE,
                         SLOW_LINK,
-                        OLDER_VERSION -> injected.put(kind, 0L);
+                        OLDER_VERSION,
+                        LOST_DATA -> injected.put(kind, 0L);
                 default -> kinds.add(kind);
             }
         }
@@ -179,7 +180,8 @@ final class Nemesis {
                             ONE_REACHABLE_NODE,
                             BLACK_HOLE,
                             SLOW_LINK,
-                            OLDER_VERSION -> false;
+                            OLDER_VERSION,
+                            LOST_DATA -> false;
                 };
         if (struck) {
             struck(fault);

@@ -183,7 +183,7 @@ final class SimulatedClient implements ClientProcess {
                 ? Optional.of(new SimulatedBalancer(cluster, name, this::isGone))
                 : Optional.empty();
         RaftClient.Builder client = RaftClient.builder();
-        if (world.hasRuns()) {
+        if (!delays.isEmbedded()) {
             client.batchOn(turn -> world.after(delays.nextNanos(), () -> whenAwake(turn)));
         }
         return client.name(name)
@@ -394,11 +394,6 @@ final class SimulatedClient implements ClientProcess {
         @Override
         public Runnable schedule(long delayNanos, Runnable task) {
             return scheduleUnless(() -> ended, delayNanos + delays.nextNanos(), task);
-        }
-
-        @Override
-        public Executor loop() {
-            return delays.isEmbedded() ? Runnable::run : turn -> world.after(delays.nextNanos(), () -> whenAwake(turn));
         }
 
         @Override

@@ -132,6 +132,7 @@ public final class Simulator {
             playIfDrawn(Fault.STRANDED_CHANGE, () -> StrandedChange.playSeveral(world, options.progressBound()));
             playIfDrawn(Fault.FULL_STATE, () -> new GatedCluster(world, options.progressBound()).fillState());
             playIfDrawn(Fault.OLDER_VERSION, () -> new GatedCluster(world, options.progressBound()).mixVersions());
+            playIfDrawn(Fault.LOST_DATA, () -> new LostData(world, options.progressBound()).play());
             playIfDrawn(Fault.BLACK_HOLE, () -> new FaultyPaths(world, options.progressBound()).dropConnections());
             playIfDrawn(Fault.SLOW_LINK, () -> new FaultyPaths(world, options.progressBound()).transferSlowly());
         }

@@ -58,7 +58,7 @@ final class World {
         return trace;
     }
 
-    /** Whether clients and servers pass on commands in runs. One seed in three does, since both ways occur in production. */
+    /** Whether servers pass on commands in runs. One seed in three does, since both ways occur in production. */
     boolean hasRuns() {
         return Math.floorMod(seed, 3) == 2;
     }

@@ -3,6 +3,7 @@ package io.balsa.bench.keyvalue;
 import io.balsa.bench.cluster.Operation;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.replication.ReplicationGroup;
+import io.balsa.raft.client.Futures;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.Transactions;
@@ -15,6 +16,7 @@ import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** A client that writes and reads values under keys, over one connection. */
 public interface ValueWriter extends AutoCloseable {
@@ -36,6 +38,13 @@ public interface ValueWriter extends AutoCloseable {
 
     @Override
     void close();
+
+    /** Like {@link #put}, as a blocking call. */
+    default void putAndWait(String key, byte[] value) {
+        CompletableFuture<Object> done = new CompletableFuture<>();
+        put(key, value, failure -> Futures.complete(done, key, failure));
+        done.join();
+    }
 
     /**
      * Connects to running servers.
@@ -61,6 +70,11 @@ public interface ValueWriter extends AutoCloseable {
 
     /** A session at Balsa's servers. */
     record Balsa(Session session) implements ValueWriter {
+        @Override
+        public void putAndWait(String key, byte[] value) {
+            session.keyValues().put(key, value);
+        }
+
         @Override
         public void put(String key, byte[] value, ReplicationGroup.Completion completion) {
             var unused = session.keyValues()

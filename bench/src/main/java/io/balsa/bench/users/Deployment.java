@@ -12,14 +12,23 @@ import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.bench.replication.Setting.Network;
+import io.balsa.lock.DistributedLock;
+import io.balsa.lock.LockLease;
+import io.balsa.lock.LockOptions;
+import io.balsa.lock.NativeLock;
 import io.balsa.raft.RaftGroup;
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.storage.EncryptionKey;
 import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
@@ -29,6 +38,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Deployment {
     static final int KEYS = 1024;
     static final byte[] CONTENT = new byte[128];
+
+    private static final Duration TTL = Duration.ofMinutes(5);
 
     private static final int MANY_KEYS = 100_000;
     /** So many that a name is free again when its turn comes. */
@@ -43,6 +54,15 @@ final class Deployment {
     private ServerCluster cluster;
     private ValueWriter client;
 
+    /** Null for other products. */
+    private DistributedLock locks;
+
+    private Connector connector;
+
+    private interface Connector {
+        ValueWriter call() throws IOException;
+    }
+
     private Deployment() {}
 
     /** Returns when the product serves. Nothing is left running if that fails. */
@@ -52,7 +72,7 @@ final class Deployment {
             ScratchDirectory scratch = ScratchDirectory.create();
             deployment.parts.push(scratch::delete);
             Path directory = scratch.path().toAbsolutePath();
-            if (setup.isEmbedded()) {
+            if (setup.isGroup()) {
                 deployment.startGroup(setup, product, directory);
             } else {
                 deployment.startServers(setup, product, directory);
@@ -80,12 +100,19 @@ final class Deployment {
     }
 
     private void startServers(Work.Setup setup, String product, Path directory) throws Exception {
+        if (Work.isBalsa(product) && setup == Work.Setup.EMBEDDED_NODES) {
+            locks = keep(NativeLock.on(keep(startNodes(directory).openSession()), LockOptions.renewing()));
+            return;
+        }
         if (Work.isBalsa(product)) {
             cluster = keep(
                     setup == Work.Setup.SECURED_SERVERS
                             ? ServerCluster.startSecured(directory)
                             : ServerCluster.start(directory));
-            client = keep(new ValueWriter.Balsa(cluster.connect()));
+            Session session = cluster.connect();
+            client = keep(new ValueWriter.Balsa(session));
+            locks = keep(NativeLock.on(session, LockOptions.renewing()));
+            connector = () -> new ValueWriter.Balsa(cluster.connect());
             return;
         }
         Backend backend = backendOf(product);
@@ -94,7 +121,26 @@ final class Deployment {
             RedisReplicas.attach(
                     address, List.of(startRedis(directory.resolve("b")), startRedis(directory.resolve("c"))));
         }
-        client = keep(ValueWriter.connect(backend, address));
+        connector = () -> ValueWriter.connect(backend, address);
+        client = keep(connector.call());
+    }
+
+    /** Starts three nodes in this JVM, and returns their leader. */
+    private CoordinationNode startNodes(Path directory) throws Exception {
+        List<Integer> ports = LocalPorts.free(3);
+        List<CoordinationNode> nodes = new ArrayList<>();
+        for (int i = 0; i < ports.size(); i++) {
+            CoordinationNode.Builder node = CoordinationNode.builder("n" + i).dataDirectory(directory.resolve("n" + i));
+            for (int member = 0; member < ports.size(); member++) {
+                node.member("n" + member, "127.0.0.1:" + ports.get(member));
+            }
+            nodes.add(keep(node.start()));
+        }
+        nodes.forEach(node -> node.awaitReady(TTL));
+        return nodes.stream()
+                .filter(node -> node.status().role() == Role.LEADER)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Balsa's own for a product that needs no installed program. */
@@ -116,9 +162,18 @@ final class Deployment {
         return part;
     }
 
-    /** One more session with Balsa's servers, which the caller closes. */
-    Session connect() throws IOException {
-        return cluster.connect();
+    /** One more client with a connection of its own, which the caller closes. */
+    Load.Client connect(Work work, int firstKey) throws IOException {
+        if (work == Work.HANDOVER) {
+            Session session = cluster.connect();
+            DistributedLock own = NativeLock.on(session, LockOptions.renewing());
+            return new Load.Client(turn -> own.acquire("contended", TTL, TTL).close(), () -> {
+                own.close();
+                session.close();
+            });
+        }
+        ValueWriter writer = connector.call();
+        return new Load.Client(turn -> writer.putAndWait("key-" + (firstKey + turn) % KEYS, CONTENT), writer::close);
     }
 
     /** Does what must precede the work, and returns its asynchronous operation. */
@@ -127,6 +182,7 @@ final class Deployment {
             case REPLICATE_DURABLY, REPLICATE_IN_MEMORY -> replicate;
             case PUT, SECURED, SESSIONS -> put(KEYS);
             case LOCK -> completion -> client.lock("lock-" + next(LOCKS), completion);
+            case LEASE, EMBEDDED_LEASE, HANDOVER -> locks == null ? prepare(Work.LOCK) : this::lease;
             case MANY_KEYS -> {
                 fill(MANY_KEYS);
                 yield put(MANY_KEYS);
@@ -140,6 +196,13 @@ final class Deployment {
                 yield completion -> client.get("key-" + next(KEYS), completion);
             }
         };
+    }
+
+    /** As in README's first example. */
+    private void lease(ReplicationGroup.Completion completion) {
+        var unused = locks.acquireAsync("lock-" + next(LOCKS), TTL, TTL)
+                .thenCompose(LockLease::releaseAsync)
+                .whenComplete((released, failure) -> completion.done(failure));
     }
 
     /** Visits all keys with a prime stride: in their sorted order, the servers would find them in the CPU's cache. */

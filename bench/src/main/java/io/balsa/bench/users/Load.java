@@ -3,19 +3,19 @@ package io.balsa.bench.users;
 import io.balsa.bench.ContinuationLoop;
 import io.balsa.bench.Latencies;
 import io.balsa.bench.Window;
-import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 
 /** Keeps the operations of a case in flight, from {@link #begin} until {@link #end}. */
 interface Load {
     static Load prepare(Case what, Deployment deployment) throws IOException, TimeoutException {
-        return what.work() == Work.SESSIONS
-                ? new Blocking(what.inFlight(), deployment)
+        return what.work() == Work.SESSIONS || what.work() == Work.HANDOVER
+                ? new Blocking(what, deployment)
                 : new Chained(new ContinuationLoop(what.inFlight()), deployment.prepare(what.work()));
     }
 
@@ -49,31 +49,39 @@ interface Load {
         }
     }
 
-    /** Each thread has a session of its own, and waits for each put. */
+    /**
+     * One of many clients.
+     *
+     * @param call makes the call with this number, and waits for it
+     */
+    record Client(LongConsumer call, Runnable close) {}
+
+    /** Each thread has a client of its own, and waits for each call. */
     final class Blocking implements Load {
         private final List<Thread> threads = new ArrayList<>();
         private final LongAdder completed = new LongAdder();
         private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
         private volatile boolean ended;
 
-        Blocking(int sessions, Deployment deployment) throws IOException {
-            for (int i = 0; i < sessions; i++) {
-                Session session = deployment.connect();
-                int first = i * Deployment.KEYS / sessions;
-                threads.add(new Thread(() -> put(session, first), "blocking-client-" + i));
+        Blocking(Case what, Deployment deployment) throws IOException {
+            for (int i = 0; i < what.inFlight(); i++) {
+                Client client = deployment.connect(what.work(), i * Deployment.KEYS / what.inFlight());
+                threads.add(new Thread(() -> call(client), "blocking-client-" + i));
             }
         }
 
-        private void put(Session session, int first) {
-            try (session) {
-                for (int key = first; !ended; key = (key + 1) % Deployment.KEYS) {
+        private void call(Client client) {
+            try {
+                for (long turn = 0; !ended; turn++) {
                     long began = System.nanoTime();
-                    session.keyValues().put("key-" + key, Deployment.CONTENT);
+                    client.call().accept(turn);
                     Latencies.current().record(System.nanoTime() - began);
                     completed.increment();
                 }
             } catch (RuntimeException e) {
                 failure.compareAndSet(null, e);
+            } finally {
+                client.close().run();
             }
         }
 

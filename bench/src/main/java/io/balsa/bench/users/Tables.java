@@ -35,7 +35,7 @@ record Tables(Figures figures, List<String> products) {
 
     /** Rates, the first seconds, latency and CPU time. */
     String overview() {
-        return section("Throughput", "Operations per second.", both(UserBenchmark.RATE, true) + scaling())
+        return section("Throughput", "Operations per second.", both(UserBenchmark.RATE, true) + scaling() + handovers())
                 + section(
                         "The first seconds",
                         "Operations in each second after the load begins, with 256 in flight.",
@@ -44,7 +44,14 @@ record Tables(Figures figures, List<String> products) {
                 + section(
                         "CPU time",
                         "µs per operation, in all processes together, including the client.",
-                        both(UserBenchmark.CPU, true));
+                        both(UserBenchmark.CPU, true))
+                + section(
+                        "CPU time of the leader",
+                        "µs per operation in the busiest server.",
+                        compare(
+                                List.of(rowOf(new Case(Work.SESSIONS, 64)), rowOf(new Case(Work.PUT, 256))),
+                                UserBenchmark.SERVER_CPU,
+                                true));
     }
 
     /** What each process uses for an operation. */
@@ -80,14 +87,18 @@ record Tables(Figures figures, List<String> products) {
     private static List<Row> rows(boolean embedded) {
         List<Row> rows = new ArrayList<>();
         for (Work work : works()) {
-            if (work.setup().isEmbedded() == embedded) {
-                work.casesOf(Work.BALSA).forEach(what -> rows.add(new Row(what.label(), what.key())));
+            if (work.setup().isGroup() == embedded) {
+                work.casesOf(Work.BALSA).forEach(what -> rows.add(rowOf(what)));
                 rows.add(new Row(
                         new Case(work, Work.USUAL_IN_FLIGHT).label() + ", first " + UserBenchmark.FIRST_SECONDS + " s",
                         Case.startOf(work)));
             }
         }
         return rows;
+    }
+
+    private static Row rowOf(Case what) {
+        return new Row(what.label(), what.key());
     }
 
     private String compare(List<Row> rows, String figure, boolean withRatios) {
@@ -133,6 +144,14 @@ record Tables(Figures figures, List<String> products) {
         return ratio.isEmpty()
                 ? ""
                 : "With 1,024 puts in flight, Balsa has " + ratio.text() + " times its rate with 256.\n\n";
+    }
+
+    private String handovers() {
+        Series ratio = figures.of(Work.BALSA, new Case(Work.HANDOVER, 16).key(), UserBenchmark.RATE)
+                .dividedBy(figures.of(Work.BALSA, new Case(Work.PUT, 1).key(), UserBenchmark.RATE));
+        return ratio.isEmpty()
+                ? ""
+                : "One lock changes hands at " + ratio.text() + " times Balsa's rate of puts with 1 in flight.\n\n";
     }
 
     private String firstSeconds() {

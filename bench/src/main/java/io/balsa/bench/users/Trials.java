@@ -41,6 +41,7 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
                     switch (trial.setup()) {
                         case SERVERS -> Work.isBalsa(trial.product()) ? 3 : 1;
                         case SECURED_SERVERS -> 1.5;
+                        case EMBEDDED_NODES -> Work.isBalsa(trial.product()) ? 2 : 1;
                         case GROUP_ON_DISK, GROUP_IN_MEMORY -> 1;
                     };
             return (int) Math.ceil(factor * warmUp);

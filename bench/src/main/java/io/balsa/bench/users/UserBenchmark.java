@@ -4,11 +4,13 @@ import io.balsa.bench.Findings;
 import io.balsa.bench.Latencies;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -40,6 +42,7 @@ public class UserBenchmark {
     static final String P50 = "p50";
     static final String P999 = "p99.9";
     static final String CPU = "cpu";
+    static final String SERVER_CPU = "server cpu";
     static final String FAILED = "failed";
     static final String SECOND = "second ";
     static final int FIRST_SECONDS = 10;
@@ -174,7 +177,7 @@ public class UserBenchmark {
     }
 
     private void measureWindow(String key, Load load) throws InterruptedException {
-        long cpuBefore = cpuNanos();
+        long[] cpuBefore = cpuNanos();
         Latencies.current().discard();
         long before = load.completed();
         long began = System.nanoTime();
@@ -185,16 +188,19 @@ public class UserBenchmark {
         }
         long count = load.completed() - before;
         double seconds = secondsSince(began);
-        long cpuNanos = cpuNanos() - cpuBefore;
+        long[] cpuNanos = cpuNanos();
+        Arrays.setAll(cpuNanos, i -> cpuNanos[i] - cpuBefore[i]);
         Histogram latencies = Latencies.current().take();
         report(key, RATE, count / seconds);
         report(key, P50, latencies.getValueAtPercentile(50) / 1e6);
         report(key, P999, latencies.getValueAtPercentile(99.9) / 1e6);
-        report(key, CPU, cpuNanos / 1e3 / count);
+        report(key, CPU, LongStream.of(cpuNanos).sum() / 1e3 / count);
+        LongStream.of(cpuNanos).skip(1).max().ifPresent(busiest -> report(key, SERVER_CPU, busiest / 1e3 / count));
     }
 
-    private long cpuNanos() {
-        return processes.stream().mapToLong(ProcessMeter::cpuNanos).sum();
+    /** Of each process, this one first. */
+    private long[] cpuNanos() {
+        return processes.stream().mapToLong(ProcessMeter::cpuNanos).toArray();
     }
 
     private static void report(String key, String figure, double value) {

@@ -8,11 +8,14 @@ import java.util.List;
 enum Work {
     READ("strong read", Setup.SERVERS, List.of(1, 16, 256), Work.ETCD),
     LOCK("lock and release", Setup.SERVERS, List.of(1, 16, 256), Work.REDIS, Work.THREE_REDIS, Work.ETCD),
+    LEASE("lease and release", Setup.SERVERS, List.of(16, 256), Work.REDIS),
+    HANDOVER("handover of one lock, one session each", Setup.SERVERS, List.of(16)),
     PUT("put", Setup.SERVERS, List.of(1, 16, 256, 1024), Work.REDIS, Work.THREE_REDIS, Work.ETCD),
-    SESSIONS("blocking put, one session each", Setup.SERVERS, List.of(64)),
+    SESSIONS("blocking put, one session each", Setup.SERVERS, List.of(64), Work.REDIS),
     MANY_KEYS("put, 100,000 keys", Setup.SERVERS, List.of(256), Work.REDIS),
     NEW_LEADER("put, new leader", Setup.SERVERS, List.of(256)),
     SECURED("put, TLS and users", Setup.SECURED_SERVERS, List.of(16, 256)),
+    EMBEDDED_LEASE("lease and release, embedded node", Setup.EMBEDDED_NODES, List.of(16, 256), Work.REDIS),
     REPLICATE_DURABLY(
             "replicate, fsync",
             Setup.GROUP_ON_DISK,
@@ -64,10 +67,12 @@ enum Work {
     enum Setup {
         SERVERS,
         SECURED_SERVERS,
+        EMBEDDED_NODES,
         GROUP_ON_DISK,
         GROUP_IN_MEMORY;
 
-        boolean isEmbedded() {
+        /** Whether it replicates the state of an application, instead of serving locks and keys. */
+        boolean isGroup() {
             return this == GROUP_ON_DISK || this == GROUP_IN_MEMORY;
         }
     }
@@ -107,6 +112,10 @@ enum Work {
 
     /** The work that gets this one's code compiled. */
     Work warmedUpBy() {
-        return this == SESSIONS || this == MANY_KEYS || this == NEW_LEADER ? PUT : this;
+        return switch (this) {
+            case SESSIONS, MANY_KEYS, NEW_LEADER -> PUT;
+            case HANDOVER -> LEASE;
+            default -> this;
+        };
     }
 }

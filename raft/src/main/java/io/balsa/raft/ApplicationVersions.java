@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -11,28 +12,39 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ApplicationVersions implements MemberMessages.Receiver {
     private static final String TOPIC = "application-version";
 
+    private record Announced(long process, int version) {}
+
+    private final NettyGroupTransports transports;
     private final MemberMessages messages;
     private final int own;
-    private final Map<NodeId, Integer> versions = new ConcurrentHashMap<>();
+    private final Map<NodeId, Announced> versions = new ConcurrentHashMap<>();
 
-    private ApplicationVersions(MemberMessages messages, int own) {
-        this.messages = messages;
+    private ApplicationVersions(NettyGroupTransports transports, int own) {
+        this.transports = transports;
+        this.messages = transports.memberMessages();
         this.own = own;
-        versions.put(messages.self(), own);
+        note(messages.self(), own);
     }
 
-    static ApplicationVersions over(MemberMessages messages, int own) {
-        ApplicationVersions versions = new ApplicationVersions(messages, own);
-        messages.receive(TOPIC, versions);
+    static ApplicationVersions over(NettyGroupTransports transports, int own) {
+        ApplicationVersions versions = new ApplicationVersions(transports, own);
+        versions.messages.receive(TOPIC, versions);
         return versions;
     }
 
     /** The lowest version among the members, learners included; 0 if one has announced none. */
     int lowestOf(Configuration members) {
-        return members.members().stream()
-                .mapToInt(member -> versions.getOrDefault(member, 0))
-                .min()
-                .orElse(0);
+        return members.members().stream().mapToInt(this::versionOf).min().orElse(0);
+    }
+
+    /** A version ends with its process, since the next one may be a build that announces none. */
+    private int versionOf(NodeId member) {
+        Announced last = versions.get(member);
+        return last != null && last.process() == transports.processOf(member) ? last.version() : 0;
+    }
+
+    private void note(NodeId member, int version) {
+        versions.put(member, new Announced(transports.processOf(member), version));
     }
 
     @Override
@@ -42,13 +54,13 @@ final class ApplicationVersions implements MemberMessages.Receiver {
 
     @Override
     public void disconnected(NodeId to) {
-        // It would come back with the same version, or announce another.
+        // A member that is down keeps its version until another process of it connects.
     }
 
     @Override
     public void received(NodeId from, byte[] bytes) {
         if (bytes.length >= Integer.BYTES) {
-            versions.put(from, ByteBuffer.wrap(bytes).getInt());
+            note(from, ByteBuffer.wrap(bytes).getInt());
         }
     }
 }

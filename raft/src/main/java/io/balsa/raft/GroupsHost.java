@@ -83,7 +83,7 @@ final class GroupsHost implements AutoCloseable {
                         port.tls(),
                         threads));
         transports.serve(port.clients());
-        peers = GroupPeers.over(transports.memberMessages(), options, description.applicationVersion);
+        peers = GroupPeers.over(transports, options, description.applicationVersion);
         transports.setMemberCommands(new GroupMemberCommands());
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
         // here.

@@ -450,7 +450,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupAssembly<M> assembly = new GroupAssembly<>(this, port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
             connections.serve(port.clients());
-            GroupPeers peers = GroupPeers.over(connections.memberMessages(), options, applicationVersion);
+            GroupPeers peers = GroupPeers.over(connections, options, applicationVersion);
             connections.setMemberCommands(new GroupMemberCommands());
             RaftNode node =
                     parts.start(builder -> assembly.describe(builder.transport(transport.apply(connections)), options));

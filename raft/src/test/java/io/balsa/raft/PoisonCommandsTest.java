@@ -5,8 +5,16 @@ import static io.balsa.raft.Words.propose;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.client.MalformedRequestException;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.NettyTransport;
+import io.balsa.raft.network.RecordingReceiver;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -80,5 +88,34 @@ class PoisonCommandsTest extends GroupFixture {
         assertThat(upgraded.lowestApplicationVersion()).isEqualTo(2);
         start(members.withoutHandover("n2", data).applicationVersion(4).state(Words::new));
         await(() -> upgraded.lowestApplicationVersion() == 3);
+    }
+
+    private static NettyTransport transport(String node, byte[] storeId) {
+        NettyTransport transport = new NettyTransport(
+                new NodeIdentity("test", NodeId.of(node), storeId, NodeIdentity.randomId(), ""),
+                new HostAndPort("127.0.0.1", 0),
+                Map.of(),
+                TransportLimits.DEFAULT);
+        transport.start(new RecordingReceiver());
+        return transport;
+    }
+
+    @Test
+    void aMemberThatIsRolledBackToABuildWithoutVersionsCountsAsZero() {
+        Configuration members = Configuration.of(List.of(NodeId.of("n1"), NodeId.of("n2")));
+        byte[] storeId = NodeIdentity.randomId();
+        try (NettyTransport first = transport("n1", NodeIdentity.randomId())) {
+            HostAndPort address = new HostAndPort("127.0.0.1", first.port());
+            ApplicationVersions versions = ApplicationVersions.over(first, 3);
+            try (NettyTransport upgraded = transport("n2", storeId)) {
+                ApplicationVersions.over(upgraded, 2);
+                upgraded.setPeer(NodeId.of("n1"), address);
+                await(() -> versions.lowestOf(members) == 2);
+            }
+            try (NettyTransport rolledBack = transport("n2", storeId)) {
+                rolledBack.setPeer(NodeId.of("n1"), address);
+                await(() -> versions.lowestOf(members) == 0);
+            }
+        }
     }
 }

@@ -338,6 +338,11 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         return connections.facts().bootIdOf(server);
     }
 
+    /** Identifies the process of a server that connected last, or this one; 0 if none has. Known before its first message arrives. */
+    public long processOf(NodeId server) {
+        return connections.facts().processOf(server);
+    }
+
     /** Sets the commands that refused servers are told to use; without this call, those of the tool {@code balsa}. */
     public void setMemberCommands(MemberCommands commands) {
         connections.introductions().setMemberCommands(commands);

@@ -52,7 +52,11 @@ final class PeerFacts implements PeerDirectory {
 
     @Override
     public long bootIdOf(NodeId server) {
-        return isForwarding ? bootIds.getOrDefault(server, 0L) : 0;
+        return isForwarding ? processOf(server) : 0;
+    }
+
+    long processOf(NodeId server) {
+        return bootIds.getOrDefault(server, 0L);
     }
 
     /** @param address where the peer accepts clients; empty if it does not say, which keeps an earlier address */

@@ -3,12 +3,10 @@ package io.balsa.server.events;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.MemoryUse;
-import io.balsa.raft.port.NodeStatus;
 import java.util.Locale;
-import java.util.Optional;
 
 /** Describes an exhausted limit of a node, in the same words for the log and for the health of the cluster. */
-public final class Capacity {
+final class Capacity {
     private Capacity() {}
 
     static String ofConnections(NodeId node, ConnectionCounts counts) {
@@ -20,16 +18,6 @@ public final class Capacity {
         return "node " + node + " uses " + mebibytes(share.usedBytes()) + " of its " + mebibytes(share.limitBytes())
                 + " MiB for " + share.name()
                 + ", and rejects or delays what needs more: reduce the load, or restart it with a larger heap (-Xmx)";
-    }
-
-    /** Why a node can't stand in for the others yet; empty if it holds all that they do. */
-    public static Optional<String> ofIncompleteCopy(NodeStatus status) {
-        return status.memory().stream()
-                .flatMap(use -> use.incomplete().stream())
-                .findFirst()
-                .map(name -> "node " + status.id() + " has an incomplete copy of the " + name
-                        + ": restart no other node until it has fetched the rest; if its log says that it has no memory for that,"
-                        + " remove entries or restart it with a larger heap (-Xmx)");
     }
 
     static String mebibytes(long bytes) {

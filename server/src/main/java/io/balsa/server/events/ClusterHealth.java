@@ -6,6 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ConnectionCounts;
+import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
@@ -141,7 +142,7 @@ public record ClusterHealth(
                 progress.map(member -> best.commitIndex() - member.matchIndex()).orElse(0L));
         return behind > NEARLY_ALL
                 ? Optional.of("node " + voter + " is " + behind + " entries behind")
-                : answer.flatMap(Capacity::ofIncompleteCopy);
+                : answer.flatMap(CopyCheck::ofIncompleteCopy);
     }
 
     private static List<String> warnings(NodeStatus best, Collection<NodeStatus> answers) {

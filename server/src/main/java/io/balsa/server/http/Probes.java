@@ -1,8 +1,8 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.NotReadyException;
-import io.balsa.server.events.Capacity;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,11 +20,7 @@ final class Probes {
     /** The latest check. Requests that arrive while it is under way get its result, so there is never more than one. */
     private CompletableFuture<Page> check = CompletableFuture.completedFuture(Page.sentence(UNAVAILABLE, ""));
 
-    /**
-     * A rolling restart must wait until the node has fetched the maps, which only memory holds. Later gaps can affect all nodes at once, and
-     * must not take them all out of service.
-     */
-    private volatile boolean wasReady;
+    private final CopyCheck copy = new CopyCheck();
 
     void show(CoordinationNode started) {
         node = Optional.of(started);
@@ -60,9 +56,7 @@ final class Probes {
     private Page ask(CoordinationNode node) {
         try {
             node.awaitReady(READY_TIMEOUT);
-            Optional<String> incomplete = wasReady ? Optional.empty() : Capacity.ofIncompleteCopy(node.status());
-            wasReady = incomplete.isEmpty();
-            return incomplete
+            return copy.obstacle(node.status())
                     .map(reason -> Page.sentence(UNAVAILABLE, "not ready: " + reason))
                     .orElse(Page.sentence(OK, "ready"));
         } catch (NotReadyException reason) {

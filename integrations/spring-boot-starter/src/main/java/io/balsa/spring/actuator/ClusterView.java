@@ -1,6 +1,7 @@
 package io.balsa.spring.actuator;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -20,6 +21,7 @@ final class ClusterView {
 
     private final Optional<CoordinationNode> node;
     private final Session session;
+    private final CopyCheck copy = new CopyCheck();
 
     ClusterView(Optional<CoordinationNode> node, Session session) {
         this.node = node;
@@ -37,7 +39,7 @@ final class ClusterView {
         }
         try {
             node.get().awaitReady(PATIENCE);
-            return Optional.empty();
+            return copy.obstacle(node.get().status());
         } catch (NotReadyException e) {
             return Optional.of(e.getMessage());
         }

@@ -2,16 +2,34 @@ package io.balsa.spring.actuator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.port.MemoryBudget.Use;
 import io.balsa.spring.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
+    @Test
+    void aNodeIsReadyOnceItsCopyHasBeenComplete() {
+        try (CoordinationNode node = OneNode.start();
+                Session session = node.openSession()) {
+            AtomicBoolean isIncomplete = new AtomicBoolean(true);
+            node.memory().share(Use.MAPS).trackCopy(isIncomplete::get);
+            ClusterView cluster = new ClusterView(Optional.of(node), session);
+            Awaitility.await().until(() -> cluster.obstacle().orElse("").contains("incomplete copy of the maps"));
+
+            isIncomplete.set(false);
+            Awaitility.await().until(() -> cluster.obstacle().isEmpty());
+            isIncomplete.set(true);
+            Awaitility.await().until(() -> cluster.obstacle().isEmpty());
+        }
+    }
+
     @Test
     void onlyANodeThatHaltedIsNotAlive() {
         IOException cause = new IOException("disk full");

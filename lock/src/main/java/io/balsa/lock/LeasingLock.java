@@ -78,6 +78,10 @@ public final class LeasingLock implements DistributedLock {
                         && own.session() == theirs.session());
     }
 
+    boolean holds(LockLease lease) {
+        return leases.all().stream().anyMatch(lease::equals);
+    }
+
     boolean isHeldByCaller(String key, boolean onlyBlocking) {
         return leases.isHeldByCaller(key, onlyBlocking);
     }

@@ -1,10 +1,14 @@
 package io.balsa.lock;
 
+import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Finds out whether a thread waits for a lease that it acquired itself. That is legal, since it may have handed the lease to another thread,
@@ -14,7 +18,34 @@ final class SelfWaits {
     /** A session may have several lock objects, such as its read locks and its write locks. */
     private static final Set<LeasingLock> OPEN = Collections.newSetFromMap(new WeakHashMap<>());
 
+    /** The leases under which a thread works, whichever thread acquired them. */
+    private static final ThreadLocal<List<LockLease>> BORROWED = new ThreadLocal<>();
+
     private SelfWaits() {}
+
+    /** Counts the calling thread as a holder of the lease, until it closes the result. */
+    static Registration borrow(LockLease lease) {
+        if (lease instanceof ForwardingLease forwarding) {
+            return borrow(forwarding.lease);
+        }
+        List<LockLease> borrowed = Objects.requireNonNullElseGet(BORROWED.get(), ArrayList::new);
+        BORROWED.set(borrowed);
+        borrowed.add(lease);
+        AtomicBoolean isClosed = new AtomicBoolean();
+        return () -> {
+            if (!isClosed.getAndSet(true) && borrowed.remove(lease) && borrowed.isEmpty()) {
+                // The thread may belong to a pool that outlives the application's class loader.
+                BORROWED.remove();
+            }
+        };
+    }
+
+    private static boolean hasBorrowed(LeasingLock locks, String key) {
+        List<LockLease> borrowed = BORROWED.get();
+        return borrowed != null
+                && borrowed.stream()
+                        .anyMatch(lease -> lease.key().equals(key) && lease.isValid() && locks.holds(lease));
+    }
 
     static synchronized void add(LeasingLock locks) {
         OPEN.add(locks);
@@ -28,26 +59,29 @@ final class SelfWaits {
         return List.copyOf(OPEN);
     }
 
-    /** Whether the calling thread holds a lease from a blocking call that certainly excludes another acquisition. */
+    /** Whether the calling thread holds a lease from a blocking call, or a borrowed one, that certainly excludes another acquisition. */
     static boolean isCertain(DistributedLock locks, String key) {
         return locks instanceof LeasingLock wanted
                 && open().stream()
                         .anyMatch(other -> other.sharesKeysWith(wanted)
                                 && (other.isExclusive() || wanted.isExclusive())
-                                && other.isHeldByCaller(key, true));
+                                && (other.isHeldByCaller(key, true) || hasBorrowed(other, key)));
     }
 
     /** The failure of an acquisition that the calling thread has waited for. */
     static LockNotAcquiredException notAcquired(DistributedLock locks, String key, Duration wait) {
         boolean isOwn = locks instanceof LeasingLock wanted
-                && open().stream().anyMatch(other -> other.sharesKeysWith(wanted) && other.isHeldByCaller(key, false));
+                && open().stream()
+                        .anyMatch(other -> other.sharesKeysWith(wanted)
+                                && (other.isHeldByCaller(key, false) || hasBorrowed(other, key)));
         return isOwn
                 ? new LockNotAcquiredException(key, wait, explanation(key))
                 : new LockNotAcquiredException(key, wait);
     }
 
     static String explanation(String key) {
-        return "this thread waits for itself: it acquired the lock '" + key + "' before, and that lease is still held;"
+        return "this thread waits for itself: it acquired the lock '" + key
+                + "' before, or works under it, and that lease is still held;"
                 + " release it first, or use ThreadBoundLocks of one DistributedLock, which are reentrant";
     }
 }

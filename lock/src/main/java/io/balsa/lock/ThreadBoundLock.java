@@ -1,6 +1,7 @@
 package io.balsa.lock;
 
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -70,6 +71,16 @@ public final class ThreadBoundLock implements Lock {
         this.name = new Name(locks, key);
         this.ttl = Objects.requireNonNull(ttl, "ttl");
         this.waitPiece = locks.supports(Capability.FAIRNESS) ? FAIR_WAIT_PIECE : WAIT_PIECE;
+    }
+
+    /**
+     * Declares that the calling thread works under a lease that was acquired asynchronously or by another thread. A lock of that key then
+     * throws {@link IllegalStateException} on this thread instead of waiting for the lease.
+     *
+     * @return ends the declaration, and leaves the lease held; close it on the same thread
+     */
+    public static Registration workUnder(LockLease lease) {
+        return SelfWaits.borrow(Objects.requireNonNull(lease, "lease"));
     }
 
     @Override

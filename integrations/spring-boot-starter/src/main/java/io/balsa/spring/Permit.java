@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
+import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
@@ -57,9 +58,11 @@ final class Permit {
         LockLease lease = held.lease();
         try (Works.Work work = works.begin();
                 Registration loss = lease.onLost(work::interrupt);
-                Registration scope = CurrentLock.enter(held, outer)) {
+                Registration scope = CurrentLock.enter(held, outer);
+                Registration holder = ThreadBoundLock.workUnder(lease)) {
             Objects.requireNonNull(loss);
             Objects.requireNonNull(scope);
+            Objects.requireNonNull(holder);
             if (!lease.isValid()) {
                 throw new LockLostException(lease.key());
             }

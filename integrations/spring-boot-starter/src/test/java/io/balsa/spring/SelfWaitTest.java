@@ -10,12 +10,15 @@ import io.balsa.lock.NativeReadWriteLock;
 import io.balsa.lock.NativeSemaphore;
 import io.balsa.lock.ReentrantMutex;
 import io.balsa.lock.ThreadBoundLock;
+import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import reactor.core.publisher.Mono;
 
 /** A thread that waits for its own lock is told so, whichever kinds of lock meet. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -27,6 +30,18 @@ class SelfWaitTest extends OneNodeTest {
         @BalsaLock(value = "orders", waitAtMost = "20ms")
         void locked(Runnable body) {
             body.run();
+        }
+
+        @BalsaLock("orders")
+        CompletableFuture<Void> future(Runnable body) {
+            body.run();
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @BalsaLock("orders")
+        Mono<Void> mono(Runnable body) {
+            body.run();
+            return Mono.empty();
         }
     }
 
@@ -74,6 +89,39 @@ class SelfWaitTest extends OneNodeTest {
             assertThat(new ThreadBoundLock(own, "d", TTL).tryLock(20, TimeUnit.MILLISECONDS))
                     .isFalse();
             assertThatThrownBy(() -> own.acquire("d", TTL, WAIT)).hasMessageNotContaining("itself");
+        }
+    }
+
+    @Test
+    void theBodyOfAnAsynchronousMethodAgainstAThreadBoundLock() {
+        TestApplications.single().withBean(Orders.class).run(context -> {
+            Orders orders = context.getBean(Orders.class);
+            DistributedLock locks = context.getBean(DistributedLock.class);
+            ThreadBoundLock same = new ThreadBoundLock(locks, "orders", TTL);
+            ThreadBoundLock other = new ThreadBoundLock(locks, "other", TTL);
+            Runnable body = () -> {
+                assertSelfWait(IllegalStateException.class, () -> same.tryLock(20, TimeUnit.MILLISECONDS));
+                other.lock();
+                try {
+                    assertThat(other.isHeldByCurrentThread()).isTrue();
+                } finally {
+                    other.unlock();
+                }
+            };
+            orders.future(body).join();
+            orders.mono(body).block();
+        });
+    }
+
+    @Test
+    void aBorrowedLeaseCountsUntilItsScopeEnds() throws InterruptedException {
+        try (DistributedLock locks = NativeLock.on(observer)) {
+            ThreadBoundLock lock = new ThreadBoundLock(locks, "e", TTL);
+            Registration scope = ThreadBoundLock.workUnder(
+                    locks.tryAcquireAsync("e", TTL, WAIT).join().orElseThrow());
+            assertSelfWait(IllegalStateException.class, lock::lock);
+            scope.close();
+            assertThat(lock.tryLock(20, TimeUnit.MILLISECONDS)).isFalse();
         }
     }
 

@@ -83,6 +83,8 @@ add_server_options() {
     case ${BALSA_SERVER_JAVA_OPTS:-}/${BALSA_JAVA_OPTS:-} in
         # The shipped files set this default, and installations override it by BALSA_JAVA_OPTS.
         -Xmx512m/*-Xm[sx]* | -Xmx512m/*RAM* | -Xmx512m/*HeapSize*) ;;
+        # A file of options may size the heap too.
+        -Xmx512m/@* | -Xmx512m/*[[:space:]]@* | -Xmx512m/*-XX:VMOptionsFile=* | -Xmx512m/*-XX:Flags=*) ;;
         *) BALSA_JAVA_OPTS="${BALSA_JAVA_OPTS:-} ${BALSA_SERVER_JAVA_OPTS:-}" ;;
     esac
 }

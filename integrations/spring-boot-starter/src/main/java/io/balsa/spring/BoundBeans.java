@@ -67,8 +67,11 @@ final class BoundBeans implements BeanPostProcessor {
         return bean;
     }
 
+    /** Why a bean can't use a change. The message of the cause often quotes the value. */
+    record Problem(String bean, Throwable cause) {}
+
     /** Returns a check of changed properties. It leaves out what fails with the current ones, which would reject every change. */
-    Supplier<Optional<String>> check() {
+    Supplier<Optional<Problem>> check() {
         List<Map.Entry<String, BoundBean>> passing = byName.entrySet().stream()
                 .flatMap(bean -> bean.getValue().stream().map(bound -> Map.entry(bean.getKey(), bound)))
                 .filter(bean -> problemOf(bean).isEmpty())
@@ -79,13 +82,12 @@ final class BoundBeans implements BeanPostProcessor {
                 .findFirst();
     }
 
-    private static Optional<String> problemOf(Map.Entry<String, BoundBean> bean) {
+    private static Optional<Problem> problemOf(Map.Entry<String, BoundBean> bean) {
         try {
             bean.getValue().check();
             return Optional.empty();
         } catch (RuntimeException failure) {
-            return Optional.of("bean '" + shown(bean.getKey()) + "' can't use it: "
-                    + NestedExceptionUtils.getMostSpecificCause(failure));
+            return Optional.of(new Problem(shown(bean.getKey()), NestedExceptionUtils.getMostSpecificCause(failure)));
         }
     }
 

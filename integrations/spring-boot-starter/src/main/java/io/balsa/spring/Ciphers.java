@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.statemachine.session.KeyValue;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,7 +27,7 @@ final class Ciphers {
                     && isPresent("org.springframework.security.crypto.encrypt.TextEncryptor");
 
     private final ConfigurableEnvironment environment;
-    /** By the name of their property source. Used only during the start. */
+    /** By the name of their property source. Changed only during the start. */
     private final Map<String, Decrypting> layouts = new HashMap<>();
 
     Ciphers(ConfigurableEnvironment environment) {
@@ -42,9 +43,9 @@ final class Ciphers {
         if (!environment.getProperty("spring.cloud.decrypt-environment-post-processor.enabled", Boolean.class, true)) {
             return layout;
         }
-        Decrypting decrypting = new Decrypting();
+        Decrypting decrypting = new Decrypting(layout);
         layouts.put(source, decrypting);
-        return values -> decrypting.apply(layout.propertiesOf(values));
+        return decrypting;
     }
 
     /**
@@ -64,12 +65,33 @@ final class Ciphers {
     /** @param plain null if the decryption failed */
     private record Decrypted(String cipher, String plain) {}
 
-    private final class Decrypting {
+    private final class Decrypting implements KeyLayout {
+        private final KeyLayout layout;
         // Guarded by this. Deriving a key is slow, so each value is decrypted once.
         private Map<String, Decrypted> known = Map.of();
         private Map<String, Object> last = Map.of();
 
-        synchronized Map<String, Object> apply(Map<String, Object> properties) {
+        Decrypting(KeyLayout layout) {
+            this.layout = layout;
+        }
+
+        /** A placeholder can bring the secret of any import into another property. */
+        @Override
+        public boolean mayRevealSecret(String property, String message) {
+            return secrets().containsKey(property)
+                    || layouts.values().stream()
+                            .flatMap(other -> other.secrets().values().stream())
+                            .map(Decrypted::plain)
+                            .anyMatch(plain -> plain != null && !plain.isEmpty() && message.contains(plain));
+        }
+
+        private synchronized Map<String, Decrypted> secrets() {
+            return known;
+        }
+
+        @Override
+        public synchronized Map<String, Object> propertiesOf(Map<String, KeyValue> values) {
+            Map<String, Object> properties = layout.propertiesOf(values);
             Map<String, Decrypted> seen = new HashMap<>();
             Map<String, Object> result = new LinkedHashMap<>(properties);
             properties.forEach((name, value) -> {

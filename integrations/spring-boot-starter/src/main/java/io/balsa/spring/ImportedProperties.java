@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.spring.BoundBeans.Problem;
 import io.balsa.statemachine.session.KeyValueCache;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
      * @param check reads the environment, and returns what is wrong with it
      * @return the names of all properties that have changed
      */
-    synchronized Set<String> update(Supplier<Optional<String>> check) {
+    synchronized Set<String> update(Supplier<Optional<Problem>> check) {
         Map<String, Object> before = properties;
         Selection selection = new Selection(layout.propertiesOf(getSource().all()), check);
         selection.select();
@@ -48,11 +49,15 @@ final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
         selection.problems.forEach((name, problem) -> {
             rejected.put(name, selection.wanted.get(name));
             if (!selection.isReported(name)) {
+                String cause = problem.cause().toString();
                 LOG.warn(
-                        "rejected the change of property '{}' in {}, which keeps its last good value: {}",
+                        "rejected the change of property '{}' in {}, which keeps its last good value: bean '{}' can't use it: {}",
                         name,
                         getName(),
-                        problem);
+                        problem.bean(),
+                        layout.mayRevealSecret(name, cause)
+                                ? problem.cause().getClass().getName()
+                                : cause);
             }
         });
         reported = rejected;
@@ -69,11 +74,11 @@ final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
     /** Separates the good changes from the bad ones by bisection, since an error need not name its property. */
     private final class Selection {
         private final Map<String, Object> wanted;
-        private final Supplier<Optional<String>> check;
-        private final Map<String, String> problems = new TreeMap<>();
+        private final Supplier<Optional<Problem>> check;
+        private final Map<String, Problem> problems = new TreeMap<>();
         private Map<String, Object> accepted = properties;
 
-        Selection(Map<String, Object> wanted, Supplier<Optional<String>> check) {
+        Selection(Map<String, Object> wanted, Supplier<Optional<Problem>> check) {
             this.wanted = wanted;
             this.check = check;
         }
@@ -115,7 +120,7 @@ final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
         private boolean accepts(List<String> names) {
             Map<String, Object> candidate = new LinkedHashMap<>(accepted);
             names.forEach(name -> candidate.compute(name, (same, old) -> wanted.get(name)));
-            Optional<String> problem;
+            Optional<Problem> problem;
             trial.set(candidate);
             try {
                 problem = check.get();

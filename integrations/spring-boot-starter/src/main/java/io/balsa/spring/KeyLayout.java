@@ -11,4 +11,9 @@ interface KeyLayout {
      * @param values by key, without the prefix of the import
      */
     Map<String, Object> propertiesOf(Map<String, KeyValue> values);
+
+    /** Whether a message about a property may contain a decrypted value. */
+    default boolean mayRevealSecret(String property, String message) {
+        return false;
+    }
 }

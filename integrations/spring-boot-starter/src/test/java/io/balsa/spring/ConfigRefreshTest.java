@@ -39,6 +39,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -269,6 +270,20 @@ class ConfigRefreshTest {
 
     private List<String> warnings() {
         return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void aRejectedSecretIsNotLogged() throws InterruptedException {
+        start("app/", "encrypt.key=k");
+        String cipher = "{cipher}" + new EncryptorFactory().create("k").encrypt("hunter2");
+
+        write("db/pool=" + cipher, "password=" + cipher);
+        assertThat(nextChange()).containsExactly("password");
+        write("times=${password}", "greeting=hi");
+        assertThat(nextChange()).containsExactly("greeting");
+        assertThat(warnings()).hasSize(2).allSatisfy(warning -> assertThat(warning)
+                .contains("NumberFormatException")
+                .doesNotContain("hunter2"));
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.balsa.spring;
 
 import java.io.IOException;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -10,14 +12,18 @@ import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
 
 /** Tells builds and tests from the running application, which alone may open the node's data directory. */
 final class Launch {
     private static final ConfigurationPropertyName DATA_DIRECTORY =
             ConfigurationPropertyName.of("balsa.data-directory");
-    private static final Set<String> OF_THE_APPLICATION =
-            Set.of(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, "defaultProperties");
+    /** The sources of a test's {@code properties}, of {@code @DynamicPropertySource} and of {@code TestPropertyValues}. */
+    private static final Set<String> TEST_SOURCES =
+            Set.of("Inlined Test Properties", "Dynamic Test Properties", "test");
+    /** The files of {@code @PropertySource} and {@code @TestPropertySource} have no origin. Only the name of the source says which they are. */
+    private static final Pattern CLASS_PATH_SOURCE = Pattern.compile("class path resource \\[(.+)]");
 
     private Launch() {}
 
@@ -46,14 +52,23 @@ final class Launch {
     private static boolean isOfTest(ConfigurationPropertySource source, ConfigurationProperty property) {
         if (property.getOrigin() instanceof PropertySourceOrigin origin
                 && origin.getOrigin() instanceof TextResourceOrigin file) {
-            try {
-                // Where Maven and Gradle put test resources.
-                return file.getResource().getURL().getPath().matches(".*/(test-classes|resources/test)/.*");
-            } catch (IOException e) {
-                return false;
-            }
+            return isTestResource(file.getResource());
         }
-        return source.getUnderlyingSource() instanceof PropertySource<?> named
-                && !OF_THE_APPLICATION.contains(named.getName());
+        if (!(source.getUnderlyingSource() instanceof PropertySource<?> named)) {
+            return false;
+        }
+        Matcher resource = CLASS_PATH_SOURCE.matcher(named.getName());
+        return resource.matches()
+                ? isTestResource(new ClassPathResource(resource.group(1)))
+                : TEST_SOURCES.contains(named.getName());
+    }
+
+    private static boolean isTestResource(Resource resource) {
+        try {
+            // Where Maven and Gradle put test resources.
+            return resource.getURL().getPath().matches(".*/(test-classes|resources/test)/.*");
+        } catch (IOException e) {
+            return false;
+        }
     }
 }

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.statemachine.session.Session;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
@@ -60,6 +63,30 @@ class NodeInTestsTest {
     @TestPropertySource(properties = "balsa.testing.redirect=false")
     static class WithoutRedirect extends Plain {}
 
+    @TestPropertySource(locations = "classpath:on-disk.properties")
+    static class WithLocation extends Plain {}
+
+    static class WithDynamicProperty extends Plain {
+        @DynamicPropertySource
+        static void directory(DynamicPropertyRegistry properties) {
+            properties.add("balsa.data-directory", data::toString);
+        }
+    }
+
+    /** Such as the source of a {@code @PropertySource} or of a configuration server. */
+    static class OtherSource implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+        @Override
+        public void initialize(ConfigurableApplicationContext context) {
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource(
+                            "class path resource [node.properties]", Map.of("balsa.data-directory", data.toString())));
+        }
+    }
+
+    @ContextConfiguration(initializers = OtherSource.class)
+    static class WithOtherSource extends Plain {}
+
     private void run(Class<?> test) {
         data = directory.resolve(test.getSimpleName());
         TestContext context = new TestContextManager(test).getTestContext();
@@ -73,14 +100,21 @@ class NodeInTestsTest {
     @Test
     void theApplicationsFilesAreLeftAlone() {
         run(Plain.class);
+        run(WithOtherSource.class);
         assertThat(directory).isEmptyDirectory();
     }
 
-    @Test
-    void aTestMayHaveItsOwn() {
-        for (Class<?> test : List.of(WithProperty.class, WithTestResource.class, WithoutRedirect.class)) {
-            run(test);
-            assertThat(data).isNotEmptyDirectory();
-        }
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                WithProperty.class,
+                WithDynamicProperty.class,
+                WithTestResource.class,
+                WithLocation.class,
+                WithoutRedirect.class
+            })
+    void aTestMayHaveItsOwn(Class<?> test) {
+        run(test);
+        assertThat(data).isNotEmptyDirectory();
     }
 }

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.node.CompactionPolicy;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,6 +86,23 @@ class SlowStateTest extends GroupFixture {
                 .anyMatch(
                         line -> line.startsWith("group 'blocked0' of node n1: the application's state has been busy")));
         get(propose(host.start("other", Words::new), "tea=3"));
+    }
+
+    @Test
+    void onlyAQuickStateIsReadOnTheCallingThread() throws Exception {
+        RaftGroup<Words> quick = start(members.builder("n1", data).quickState().state(Words::new));
+        get(propose(quick, "tea=3"));
+        // The node's thread serves a read that arrives while the state is in use.
+        await(() -> isReadByCaller(quick));
+        quick.close();
+        RaftGroup<Words> usual = start(members.builder("n1", data).state(Words::new));
+        assertThat(get(propose(usual, "tea=4"))).isEqualTo(command("3"));
+        assertThat(isReadByCaller(usual)).isFalse();
+    }
+
+    private static boolean isReadByCaller(RaftGroup<Words> group) throws Exception {
+        Thread reader = get(group.read(ReadConsistency.LOCAL, state -> Thread.currentThread()));
+        return reader.equals(Thread.currentThread());
     }
 
     @Test

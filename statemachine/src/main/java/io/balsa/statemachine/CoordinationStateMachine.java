@@ -49,6 +49,7 @@ public final class CoordinationStateMachine implements StateMachine {
     private volatile LargeValues largeValues;
     private volatile long appliedTerm;
     private volatile int usedFormat;
+    private volatile long generation;
     private volatile AccessRules accessRules = AccessRules.OPEN;
     private volatile Consumer<AccessRules> accessListener = rules -> {};
     private volatile LongSupplier idleMillis = () -> 0;
@@ -108,6 +109,7 @@ public final class CoordinationStateMachine implements StateMachine {
         heapUse = newState.heapUse();
         largeValues = newState.keyValues().table().largeValues();
         usedFormat = newState.usedFormat();
+        generation = newState.generation();
         story.ifPresent(listener -> listener.begin(newState));
     }
 
@@ -133,6 +135,9 @@ public final class CoordinationStateMachine implements StateMachine {
         }
         if (usedFormat != state.usedFormat()) {
             usedFormat = state.usedFormat();
+        }
+        if (generation != state.generation()) {
+            generation = state.generation();
         }
         publishAccess();
         return result;
@@ -264,6 +269,11 @@ public final class CoordinationStateMachine implements StateMachine {
     /** The newest command format that the applied entries have used; 0 while every released version knows them all. Callable from any thread. */
     public int usedFormat() {
         return usedFormat;
+    }
+
+    /** The ID of the cluster's generation; 0 until an applied entry or snapshot has one. Called on any thread. */
+    public long generation() {
+        return generation;
     }
 
     /** The rights of the users after the last entry that was applied. Callable from any thread. */

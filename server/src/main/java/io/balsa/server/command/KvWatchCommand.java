@@ -2,7 +2,9 @@ package io.balsa.server.command;
 
 import io.balsa.raft.client.RequestException;
 import io.balsa.server.CommandFailure;
+import io.balsa.server.Cursor;
 import io.balsa.server.ExitCode;
+import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.KeyJson;
 import io.balsa.statemachine.session.KeyChange;
 import io.balsa.statemachine.session.KeyChangeListener;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
@@ -42,8 +45,11 @@ final class KvWatchCommand extends ClusterCommand {
     @Option(
             names = "--from",
             paramLabel = "REVISION",
-            description = "Skip the current values and print only the changes after this revision.")
-    private Long afterRevision;
+            converter = ResumeFrom.Converter.class,
+            description =
+                    "Skip the current values and print only the changes after this revision. Prefer the last cursor of the JSON output,"
+                            + " which also detects a cluster that has lost its data.")
+    private ResumeFrom from;
 
     @Option(names = "--previous", description = "Include the previous value in each change.")
     private boolean hasPrevious;
@@ -56,7 +62,7 @@ final class KvWatchCommand extends ClusterCommand {
         output.stopWatchBy(() -> ended.complete(null));
         try (Signals signals = Signals.handle(signal -> ended.complete(null));
                 StateClient client = cluster.withoutSession();
-                KeyWatch watch = begin(client, hasPrevious ? keys.withPrevious() : keys, new Printer(ended))) {
+                KeyWatch watch = begin(client, hasPrevious ? keys.withPrevious() : keys, new Printer(client, ended))) {
             ended.get();
             return ExitCode.OK.code();
         } catch (ExecutionException e) {
@@ -71,16 +77,20 @@ final class KvWatchCommand extends ClusterCommand {
     private KeyWatch begin(StateClient client, KeyRange keys, KeyChangeListener listener) {
         // The watch waits for the cluster as long as it takes. A wrong address must end the command instead.
         Cluster.explained(() -> client.keyValues().count(keys));
-        return afterRevision == null
+        OptionalLong after = from == null ? OptionalLong.empty() : from.indexFor(client, output);
+        return after.isEmpty()
                 ? client.keyValues().watch(keys, listener)
-                : client.keyValues().watchFrom(keys, afterRevision, listener);
+                : client.keyValues().watchFrom(keys, after.getAsLong(), listener);
     }
 
     /** Prints what a watch tells. */
     private final class Printer implements KeyChangeListener {
         private final CompletableFuture<Void> ended;
 
-        Printer(CompletableFuture<Void> ended) {
+        private final StateClient client;
+
+        Printer(StateClient client, CompletableFuture<Void> ended) {
+            this.client = client;
             this.ended = ended;
         }
 
@@ -89,7 +99,12 @@ final class KvWatchCommand extends ClusterCommand {
             if (changes.areAllKeys() && changes.kind() != KeyChanges.Kind.FIRST_STATE) {
                 output.note(reason(changes.kind()) + ", so all keys follow again");
             }
-            if (!output.printNext(KeyJson.of(changes), output.isJson() ? List.of() : lines(changes))) {
+            JsonObject json = new JsonObject()
+                    .withAll(KeyJson.of(changes))
+                    .with(
+                            "cursor",
+                            Cursor.of(changes.revision(), client.generation()).toString());
+            if (!output.printNext(json, output.isJson() ? List.of() : lines(changes))) {
                 ended.complete(null);
             }
         }

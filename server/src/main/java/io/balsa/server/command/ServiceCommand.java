@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.CommandFailure;
+import io.balsa.server.Cursor;
 import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
 import io.balsa.server.demo.Terminal;
@@ -17,6 +18,7 @@ import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.StateClient;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
@@ -66,7 +68,7 @@ public final class ServiceCommand {
         if (terminal.isInteractive() && !output.isJson()) {
             ServiceTable.lines(list.services(), terminal.width()).forEach(terminal::line);
         } else {
-            printList(output, list, false);
+            printList(output, list);
         }
     }
 
@@ -90,11 +92,12 @@ public final class ServiceCommand {
         @Option(
                 names = "--from",
                 paramLabel = "INDEX",
+                converter = ResumeFrom.Converter.class,
                 description =
-                        "Print only the changes after this index. Pass the last resumeFrom of the JSON output, or the"
+                        "Print only the changes after this index. Pass the last cursor of the JSON output, which also detects a cluster that has lost its data, or its resumeFrom, or the"
                                 + " last printed index minus one. One index can have several changes, so some may repeat; none "
                                 + "is lost.")
-        private Long afterIndex;
+        private ResumeFrom from;
 
         /** Null if the command prints lines, not a table. */
         private LiveServices live;
@@ -105,13 +108,14 @@ public final class ServiceCommand {
             CompletableFuture<Void> ended = new CompletableFuture<>();
             output.stopWatchBy(() -> ended.complete(null));
             Terminal terminal = Terminal.ofThisProcess();
-            if (terminal.isInteractive() && !output.isJson() && afterIndex == null) {
+            if (terminal.isInteractive() && !output.isJson() && from == null) {
                 live = new LiveServices(terminal, ended);
             }
             try (Signals signals = Signals.handle(signal -> ended.complete(null));
                     AvailableServices available = AvailableServices.of(cluster, name);
                     StateClient client = cluster.withoutSession();
-                    ServiceWatch watch = begin(available, client, live == null ? new Printer(output, ended) : live)) {
+                    ServiceWatch watch =
+                            begin(available, client, live == null ? new Printer(output, client, ended) : live)) {
                 if (live != null) {
                     live.show();
                 }
@@ -128,7 +132,7 @@ public final class ServiceCommand {
 
         private ServiceWatch begin(AvailableServices available, StateClient client, ServiceListener listener) {
             if (available.exist() && !available.haveOthers()) {
-                if (afterIndex != null) {
+                if (from != null) {
                     throw new CommandFailure(
                             ExitCode.USAGE,
                             "--from: " + (name.isEmpty() ? "the services need" : "service '" + name + "' needs")
@@ -142,17 +146,35 @@ public final class ServiceCommand {
             }
             // The watch waits for the cluster as long as it takes. A wrong address must end the command instead.
             Cluster.explained(() -> client.services(name, ReadConsistency.LINEARIZABLE));
-            return afterIndex == null
+            OptionalLong after = from == null ? OptionalLong.empty() : from.indexFor(client, output);
+            return after.isEmpty()
                     ? client.watchServices(name, listener)
-                    : client.watchServicesFrom(name, afterIndex, listener);
+                    : client.watchServicesFrom(name, after.getAsLong(), listener);
         }
     }
 
     /** Prints the events of a watch. */
-    private record Printer(Output output, CompletableFuture<Void> ended) implements ServiceListener {
+    private record Printer(Output output, StateClient client, CompletableFuture<Void> ended)
+            implements ServiceListener {
         @Override
         public void onList(ServiceList list) {
-            orEnd(() -> printList(output, list, true));
+            orEnd(() -> output.print(json(list), ServiceTable.lines(list.services())));
+        }
+
+        private Map<String, Object> json(ServiceList list) {
+            return new JsonObject()
+                    .with("event", "list")
+                    .with("index", list.index())
+                    .withAll(resumeFrom(list.index()))
+                    .with(
+                            "services",
+                            list.services().stream().map(ServiceJson::of).toList());
+        }
+
+        private Map<String, Object> resumeFrom(long index) {
+            return new JsonObject()
+                    .with("resumeFrom", index)
+                    .with("cursor", Cursor.of(index, client.generation()).toString());
         }
 
         @Override
@@ -175,7 +197,7 @@ public final class ServiceCommand {
                     .with("event", event.kind().name().toLowerCase(Locale.ROOT))
                     .with("index", event.index());
             // The same log entry may have more changes.
-            json.put("resumeFrom", event.index() - 1);
+            json.putAll(resumeFrom(event.index() - 1));
             json.putAll(ServiceJson.of(event.service()));
             output.print(
                     json,
@@ -206,11 +228,9 @@ public final class ServiceCommand {
         }
     }
 
-    private static void printList(Output output, ServiceList list, boolean isEvent) {
+    private static void printList(Output output, ServiceList list) {
         Map<String, Object> json = new JsonObject()
-                .withIf(isEvent, "event", "list")
                 .with("index", list.index())
-                .withIf(isEvent, "resumeFrom", list.index())
                 .with("services", list.services().stream().map(ServiceJson::of).toList());
         output.print(json, ServiceTable.lines(list.services()));
     }

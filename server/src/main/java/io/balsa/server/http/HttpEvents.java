@@ -138,7 +138,7 @@ final class HttpEvents implements EventStream {
         return isBegun || !call.acceptsEvents()
                 ? ""
                 : lastEventId()
-                        .filter(id -> id.matches("[0-9-]+"))
+                        .filter(id -> id.matches("[0-9.-]+"))
                         .map(id -> "id: " + id + "\n")
                         .orElse("");
     }

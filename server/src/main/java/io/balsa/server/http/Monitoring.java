@@ -122,14 +122,24 @@ public final class Monitoring implements AutoCloseable {
                 pages.addEvents(
                         watched.path(),
                         watched.inputs(),
-                        (call, events) -> isWeaker ? refuse(events) : gate.watch(call, events, watched));
+                        (call, events) -> isWeaker ? refuse(events) : watch(watched, call, events));
             }
         }
     }
 
+    private CompletableFuture<AutoCloseable> watch(Api.Watched route, Call call, HttpEvents events) {
+        EventSource source = (client, request, stream) -> {
+            GenerationCheck.require(call, node.orElseThrow());
+            return route.source().watch(client, request, GenerationCheck.withCursors(stream, node.orElseThrow()));
+        };
+        return gate.watch(call, events, new Api.Watched(route.path(), route.inputs(), source));
+    }
+
     private CompletableFuture<Page> answer(Api.Shown route, Call call) {
-        return gate.answer(call, route.path(), user -> route.page()
-                .begin(node.orElseThrow(), user.reader(), ApiRequest.of(call, route.inputs())));
+        return gate.answer(call, route.path(), user -> {
+            GenerationCheck.require(call, node.orElseThrow());
+            return route.page().begin(node.orElseThrow(), user.reader(), ApiRequest.of(call, route.inputs()));
+        });
     }
 
     private CompletableFuture<Page> answer(Api.Served route, Call call) {
@@ -138,6 +148,7 @@ public final class Monitoring implements AutoCloseable {
             if (!route.method().equals(Pages.GET) && user.rights().name().isEmpty()) {
                 requireOwnPage(call);
             }
+            GenerationCheck.require(call, node.orElseThrow());
             return route.resource()
                     .answer(
                             user.clientAt(call.client().host()),

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /** The answers to an orchestrator and a load balancer. Thread-safe. */
 final class Probes {
     /** Kubernetes gives a probe one second unless it is told otherwise. */
-    private static final Duration READY_TIMEOUT = Duration.ofMillis(700);
+    static final Duration READY_TIMEOUT = Duration.ofMillis(700);
 
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;

@@ -192,6 +192,11 @@ public final class SessionlessClient implements StateClient {
     }
 
     @Override
+    public long generation() {
+        return session.engine().generation();
+    }
+
+    @Override
     public void close() {
         session.close();
     }

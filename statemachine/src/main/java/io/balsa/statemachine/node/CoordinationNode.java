@@ -126,6 +126,11 @@ public final class CoordinationNode implements AutoCloseable {
         return memory;
     }
 
+    /** Like {@link StateClient#generation}, from this node's state: 0 until it has applied the entry that sets it. Does not block. */
+    public long generation() {
+        return stateMachine.generation();
+    }
+
     /** An upper bound of the bytes of a key's value in this node's state, which may lag behind the leader's. Does not block. */
     public int maxValueBytesOf(String key) {
         return stateMachine.maxValueBytesOf(key);

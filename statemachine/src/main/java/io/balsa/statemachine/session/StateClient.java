@@ -215,6 +215,16 @@ public interface StateClient extends TransactionClient, AutoCloseable {
                 new UnsupportedOperationException("this client can't ask a server for its status"));
     }
 
+    /**
+     * The ID of the generation of the cluster from which this client's latest indexes and revisions come. A cluster that is bootstrapped again or
+     * restored has another one, in which these numbers are invalid. Does not block.
+     *
+     * @return 0 before the first read, and until the first write to a cluster whose servers all have this version
+     */
+    default long generation() {
+        return 0;
+    }
+
     /** Completes the accepted writes, for at most the request timeout, and ends watches and connections. Other requests in flight fail. Closing twice does nothing. */
     @Override
     void close();

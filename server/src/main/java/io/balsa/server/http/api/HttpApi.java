@@ -111,6 +111,8 @@ public final class HttpApi {
                 .with("leader", status.leader().map(LeaderHint::id).orElse(null))
                 .with("leaderUnchangedMillis", node.leaderUnchanged().toMillis())
                 .withAll(MemberJson.log(status))
+                // As a string, since JavaScript would round it.
+                .withIf(node.generation() != 0, "generation", Long.toUnsignedString(node.generation()))
                 .with("excluded", status.exclusion().map(Exclusion::detail).orElse(null));
     }
 

@@ -283,6 +283,11 @@ public final class Engine {
         return ended.get();
     }
 
+    /** The generation of the cluster to which the latest indexes belong; 0 while it is unknown. Called on any thread. */
+    public long generation() {
+        return seen.generation();
+    }
+
     /** The next unused holder number of a lock. */
     public long nextLockHolder() {
         return holders.next();

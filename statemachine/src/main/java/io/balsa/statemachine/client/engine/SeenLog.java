@@ -14,7 +14,7 @@ final class SeenLog {
     private final Runnable onNewGeneration;
 
     /** 0 while it is unknown, or the cluster has none. */
-    private long generation;
+    private volatile long generation;
 
     /** The highest index of the responses to reads. */
     private long readIndex;

@@ -70,7 +70,7 @@ class OtherGenerationTest {
                         .get("lease"));
         http.send("PUT", "/v1/service?name=shop&id=1", "{\"address\":\"a\",\"ttl\":\"1h\"}");
         for (String watch : HTTP_WATCHES) {
-            try (EventReader events = EventReader.open(http, "/v1/watch/" + watch, "")) {
+            try (EventReader events = EventReader.open(http, "/v1/watch/" + watch + "&withGeneration=true", "")) {
                 events.next();
                 issued.put(watch, events.lastId());
             }
@@ -129,13 +129,22 @@ class OtherGenerationTest {
     @Test
     void aWatchWithAFormerCursorStartsWithTheCurrentState() {
         for (String watch : HTTP_WATCHES) {
-            try (EventReader events = EventReader.open(http, "/v1/watch/" + watch, former.get(watch))) {
+            try (EventReader events =
+                    EventReader.open(http, "/v1/watch/" + watch + "&withGeneration=true", former.get(watch))) {
                 assertThat(events.next().keySet()).as(watch).containsAnyOf("value", "reason", "held", "services");
                 assertThat(events.lastId()).endsWith("." + current.get("generation"));
             }
         }
         for (String watch : COMMAND_WATCHES) {
             assertThat(firstEvent(watch + " --from=" + former.get(watch))).containsEntry("event", "list");
+        }
+    }
+
+    @Test
+    void anEventIdIsABareRevisionByDefault() {
+        try (EventReader events = EventReader.open(http, "/v1/watch/key?name=k", "")) {
+            events.next();
+            assertThat(events.lastId()).isEqualTo(current.get("revision"));
         }
     }
 

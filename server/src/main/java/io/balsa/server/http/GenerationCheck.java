@@ -45,14 +45,19 @@ final class GenerationCheck {
         }
     }
 
-    /** The stream with {@link Cursor}s as the IDs of its events. One of another generation counts as none, so the watch starts over. */
-    static EventStream withCursors(EventStream stream, CoordinationNode node) {
-        return new WithCursors(stream, node);
+    /**
+     * The stream that resumes from a {@link Cursor}. One of another generation counts as none, so the watch starts over.
+     *
+     * @param namesGeneration whether the IDs that it sends are cursors too. Other clients may parse them as revisions
+     */
+    static EventStream withCursors(EventStream stream, CoordinationNode node, boolean namesGeneration) {
+        return new WithCursors(stream, node, namesGeneration);
     }
 
-    private record WithCursors(EventStream stream, CoordinationNode node) implements EventStream {
+    private record WithCursors(EventStream stream, CoordinationNode node, boolean namesGeneration)
+            implements EventStream {
         private String cursorAt(String position) {
-            return Cursor.of(position, node.generation()).toString();
+            return namesGeneration ? Cursor.of(position, node.generation()).toString() : position;
         }
 
         @Override

@@ -130,7 +130,11 @@ public final class Monitoring implements AutoCloseable {
     private CompletableFuture<AutoCloseable> watch(Api.Watched route, Call call, HttpEvents events) {
         EventSource source = (client, request, stream) -> {
             GenerationCheck.require(call, node.orElseThrow());
-            return route.source().watch(client, request, GenerationCheck.withCursors(stream, node.orElseThrow()));
+            return route.source()
+                    .watch(
+                            client,
+                            request,
+                            GenerationCheck.withCursors(stream, node.orElseThrow(), request.isTrue("withGeneration")));
         };
         return gate.watch(call, events, new Api.Watched(route.path(), route.inputs(), source));
     }

@@ -126,7 +126,7 @@ class CallOrderIT {
             return cluster.awaitLeader();
         }
         await().atMost(JarProcess.PATIENCE)
-                .until(() -> Cli.runAt(cluster.address("n1"), "leader", "transfer", "n1")
+                .until(() -> Cli.runAt(cluster.address("n1"), "leader", "transfer", "--to=n1")
                                 .exitCode()
                         == 0);
         return "n1";

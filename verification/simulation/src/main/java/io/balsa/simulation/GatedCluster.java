@@ -20,6 +20,10 @@ final class GatedCluster {
             Fault.CLIENT_PAUSE,
             Fault.CLIENT_KILL);
 
+    /** After a rejection a session resends its commands gradually, so it takes many sessions to flood a leader. */
+    private static final int MANY_SESSIONS = 12;
+
+    private static final int FEW_SESSIONS = 3;
     private static final int LARGE_VALUE_BYTES = 200_000;
     private static final int SMALL_VALUE_BYTES = 16;
     private static final long MILLI = 1_000_000;
@@ -46,7 +50,7 @@ final class GatedCluster {
 
     /** Lets clients ask for several times the memory that the servers have. Transactions must still succeed afterwards. */
     void fillState() {
-        GreedyWorkload workload = new GreedyWorkload(LARGE_VALUE_BYTES);
+        GreedyWorkload workload = new GreedyWorkload(MANY_SESSIONS, LARGE_VALUE_BYTES);
         Clients clients = begin(workload);
         injectFaults(clients);
         demandTransaction(workload, "after the faults");
@@ -56,7 +60,7 @@ final class GatedCluster {
     void mixVersions() {
         SimulatedNode last = anyNode();
         gates.install(last, true);
-        GreedyWorkload workload = new GreedyWorkload(SMALL_VALUE_BYTES);
+        GreedyWorkload workload = new GreedyWorkload(FEW_SESSIONS, SMALL_VALUE_BYTES);
         Clients clients = begin(workload);
         world.after(random.nextLong(PHASE_NANOS), () -> restart(last, false));
         injectFaults(clients);

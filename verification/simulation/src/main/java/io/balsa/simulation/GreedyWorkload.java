@@ -14,21 +14,22 @@ import java.util.concurrent.CompletableFuture;
  * has the checks.
  */
 final class GreedyWorkload implements Workload {
-    private static final int SESSIONS_PER_PROCESS = 3;
     private static final int KEYS = 12;
     private static final int MAX_BURST = 16;
     private static final int MAX_PAUSE_MILLIS = 1_500;
 
+    private final int sessionsPerProcess;
     private final int maxValueBytes;
     private long transactions;
 
-    GreedyWorkload(int maxValueBytes) {
+    GreedyWorkload(int sessionsPerProcess, int maxValueBytes) {
+        this.sessionsPerProcess = sessionsPerProcess;
         this.maxValueBytes = maxValueBytes;
     }
 
     @Override
     public void begin(ClientProcess process) {
-        for (int i = 0; i < SESSIONS_PER_PROCESS; i++) {
+        for (int i = 0; i < sessionsPerProcess; i++) {
             open(process);
         }
     }

@@ -100,6 +100,24 @@ class NativeLeaseTest {
     }
 
     @Test
+    void isRenewedWhileItsReleaseWaitsBehindEarlierWrites() {
+        LockLease lease = acquire(byItself);
+        CompletableFuture<Boolean> queued = new CompletableFuture<>();
+        session.releases.add(queued);
+        CompletableFuture<Boolean> released = lease.releaseAsync();
+
+        time.advanceMillis(3_334);
+        time.advanceMillis(3_334);
+        assertThat(session.renewals).hasSize(2);
+        assertThat(lease.isValid()).isFalse();
+
+        queued.complete(true);
+        time.advanceMillis(60_000);
+        assertThat(released).isCompletedWithValue(true);
+        assertThat(session.renewals).hasSize(2);
+    }
+
+    @Test
     void theSessionKnowsOnlyOfLeasesThatAreHeld() {
         for (int round = 0; round < 3; round++) {
             int before = session.listeners();

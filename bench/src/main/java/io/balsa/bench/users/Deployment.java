@@ -16,7 +16,6 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
-import io.balsa.raft.RaftGroup;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.storage.EncryptionKey;
@@ -91,7 +90,9 @@ final class Deployment {
                 switch (product) {
                     case Work.BALSA, Work.BEFORE, Work.LARGE -> EmbeddedGroup.start(setting, member -> {});
                     case Work.ENCRYPTED -> EmbeddedGroup.start(setting, member -> member.encryption(ENCRYPTION));
-                    case Work.QUICK -> EmbeddedGroup.start(setting, RaftGroup.Builder::quickContinuations);
+                    case Work.QUICK ->
+                        EmbeddedGroup.start(
+                                setting, member -> member.quickState().quickContinuations());
                     case Work.BARE, Work.BARE_LARGE -> new BareGroup(directory);
                     default -> Products.named(product).start(setting);
                 });

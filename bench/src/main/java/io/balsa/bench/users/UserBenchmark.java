@@ -126,6 +126,12 @@ public class UserBenchmark {
         for (Work work : works.subList(1, works.size())) {
             warmUpFurther(new Case(work, Work.USUAL_IN_FLIGHT));
         }
+        // Only its own load makes clients wait for a lock.
+        for (Case what : schedule) {
+            if (what.work() == Work.HANDOVER) {
+                warmUpFurther(what);
+            }
+        }
         // A low load takes branches that the compiler has left out, and it needs seconds to compile them.
         Case first = schedule.get(0);
         warmUpFurther(new Case(first.work().warmedUpBy(), first.inFlight()));

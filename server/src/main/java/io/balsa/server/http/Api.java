@@ -36,8 +36,14 @@ public record Api(List<Route> routes, Set<String> essential) {
     public record Served(String method, String path, boolean mayWait, Inputs inputs, Resource resource)
             implements Route {}
 
-    /** Watches. */
+    /** Watches. Each also takes the parameter that puts the cluster's generation into the IDs of its events. */
     public record Watched(String path, Inputs inputs, EventSource source) implements Route {
+        static final String WITH_GENERATION = "withGeneration";
+
+        public Watched {
+            inputs = inputs.has(WITH_GENERATION) ? inputs : inputs.optional(WITH_GENERATION);
+        }
+
         @Override
         public String method() {
             return Pages.GET;

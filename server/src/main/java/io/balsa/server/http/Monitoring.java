@@ -130,11 +130,9 @@ public final class Monitoring implements AutoCloseable {
     private CompletableFuture<AutoCloseable> watch(Api.Watched route, Call call, HttpEvents events) {
         EventSource source = (client, request, stream) -> {
             GenerationCheck.require(call, node.orElseThrow());
-            return route.source()
-                    .watch(
-                            client,
-                            request,
-                            GenerationCheck.withCursors(stream, node.orElseThrow(), request.isTrue("withGeneration")));
+            boolean namesGeneration = request.isTrue(Api.Watched.WITH_GENERATION);
+            EventStream resumable = GenerationCheck.withCursors(stream, node.orElseThrow(), namesGeneration);
+            return route.source().watch(client, request, resumable);
         };
         return gate.watch(call, events, new Api.Watched(route.path(), route.inputs(), source));
     }

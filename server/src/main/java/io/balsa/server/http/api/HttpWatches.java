@@ -33,21 +33,15 @@ import java.util.concurrent.CompletableFuture;
 final class HttpWatches {
     /** {@link EventStream#lastEventId} has it. */
     private static final String LAST_EVENT_ID = "lastEventId";
-    /** The port reads it, since it knows the generation. */
-    private static final String WITH_GENERATION = "withGeneration";
 
     static final List<Route> ROUTES = List.of(
-            new Watched("/v1/watch/key", Inputs.of("name").optional(LAST_EVENT_ID, WITH_GENERATION), HttpWatches::key),
+            new Watched("/v1/watch/key", Inputs.of("name").optional(LAST_EVENT_ID), HttpWatches::key),
             new Watched(
                     "/v1/watch/keys",
-                    Inputs.NONE.optionalOrEmpty("prefix").optional("previous", LAST_EVENT_ID, WITH_GENERATION),
+                    Inputs.NONE.optionalOrEmpty("prefix").optional("previous", LAST_EVENT_ID),
                     HttpWatches::keys),
-            new Watched(
-                    "/v1/watch/lock", Inputs.of("name").optional(LAST_EVENT_ID, WITH_GENERATION), HttpWatches::lock),
-            new Watched(
-                    "/v1/watch/services",
-                    Inputs.NONE.optional("name", LAST_EVENT_ID, WITH_GENERATION),
-                    HttpWatches::services));
+            new Watched("/v1/watch/lock", Inputs.of("name").optional(LAST_EVENT_ID), HttpWatches::lock),
+            new Watched("/v1/watch/services", Inputs.NONE.optional("name", LAST_EVENT_ID), HttpWatches::services));
 
     private HttpWatches() {}
 

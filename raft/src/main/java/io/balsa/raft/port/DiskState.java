@@ -20,7 +20,7 @@ public interface DiskState {
      *
      * @param index its index in the log. It only grows, so it can serve as a fencing token
      * @param term the term of the leader that appended it
-     * @param timeMillis the group's own time, which begins near 0, never goes back, and stands still while there is no leader
+     * @param timeMillis the group's own time, which begins near 0, never goes back, and pauses while there is no leader
      * @param bytes what was proposed; the store may keep or change the array
      */
     record Command(long index, long term, long timeMillis, byte[] bytes) {}

@@ -181,7 +181,7 @@ public record SessionOptions(
 
         /**
          * How long a call may be without progress. Its time restarts whenever the cluster completes a call of the same session that it waits behind,
-         * and stands still, for up to 2 minutes, while a slow link is moving data. Retries are no progress. The default is 5 s.
+         * and pauses, for up to 2 minutes, while a slow link is moving data. Retries are no progress. The default is 5 s.
          */
         public Builder requestTimeout(Duration newRequestTimeout) {
             this.requestTimeout = Optional.of(newRequestTimeout);

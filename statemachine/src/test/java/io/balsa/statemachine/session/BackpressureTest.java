@@ -1,5 +1,6 @@
 package io.balsa.statemachine.session;
 
+import static io.balsa.statemachine.transaction.Transactions.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,32 @@ class BackpressureTest {
 
     private static List<CompletableFuture<Long>> put(KeyValues keys, int count) {
         return start(count, i -> keys.putAsync("key", new byte[100]));
+    }
+
+    /** Otherwise the stored result would fill the server's reserve until the next keep-alive, and keep the rejected command out. */
+    @Test
+    void aLargeResultIsAcknowledgedSoonEvenIfTheNextCommandIsRejected() {
+        List<ClientRequest> upkeep = new ArrayList<>();
+        AtomicBoolean isFull = new AtomicBoolean();
+        RaftClient rejecting = cluster.client(request -> {
+            if (request instanceof ClientRequest.Propose propose && isFull.get()) {
+                if (!propose.isUpkeep()) {
+                    return CompletableFuture.completedFuture(new ClientResponse.Busy("results fill the reserve"));
+                }
+                upkeep.add(request);
+            }
+            return cluster.submit(request);
+        });
+        Session session = done(Session.overAsync(rejecting, OPTIONS, () -> {}, time));
+        done(session.keyValues().putAsync("large", new byte[100_000]));
+        done(session.transaction().then(get("large")).commitAsync());
+
+        isFull.set(true);
+        CompletableFuture<Long> rejected = session.keyValues().putAsync("key", new byte[1]);
+        time.advanceUntil(() -> !upkeep.isEmpty(), 100);
+
+        assertThat(upkeep).hasSize(1);
+        assertThat(rejected).isNotDone();
     }
 
     /** The last ones wait for much longer than the request timeout. Clusters with older members store fewer results. */

@@ -54,7 +54,9 @@ public final class ClusterSession {
     private final Dependents dependents;
     private long aliveIndex;
     private long lastLargeResult;
+    /** The highest acknowledgement in a keep-alive or an applied command. A command that is only sent may be rejected with its acknowledgement. */
     private long sentAcknowledgement;
+
     private boolean isAcknowledgementScheduled;
 
     /**
@@ -152,7 +154,6 @@ public final class ClusterSession {
 
     /** The bytes of a command of this session; see {@link Entrant#encode}. */
     byte[] encode(Command.Builder command, long sequence, long after, long acknowledged) {
-        sentAcknowledgement = acknowledged;
         if (after == Entrant.UNORDERED) {
             command.clearAfter();
         } else {
@@ -171,8 +172,9 @@ public final class ClusterSession {
         liveness.expired();
     }
 
-    /** Learns from the response to a command that was first sent at the given time. */
-    void responded(long sequence, ClientResponse.Applied applied, Result result, long sentNanos) {
+    /** Learns from the response to a command that was first sent at the given time, and has carried the given acknowledgement. */
+    void responded(long sequence, long acknowledged, ClientResponse.Applied applied, Result result, long sentNanos) {
+        sentAcknowledgement = Math.max(sentAcknowledgement, acknowledged);
         if (!result.hasError()) {
             renewed(applied.index(), sentNanos);
         } else if (result.getError().getCode() == Error.Code.SESSION_EXPIRED) {
@@ -210,7 +212,8 @@ public final class ClusterSession {
         Loop loop = engine.loop();
         long sequence = window.numberOfKeepAlive();
         long sentNanos = engine.runtime().nanoTime();
-        byte[] command = encode(noOp(), sequence, Entrant.UNORDERED, Math.min(window.acknowledged(), sequence - 1));
+        sentAcknowledgement = Math.min(window.acknowledged(), sequence - 1);
+        byte[] command = encode(noOp(), sequence, Entrant.UNORDERED, sentAcknowledgement);
         Duration ttl = engine.options().ttl();
         CompletableFuture<ClientResponse.Applied> call = engine.proposer().propose(command, true, ttl);
         Dependents.Dependent untilEnd = () -> engine.proposer().giveUp(call, end());

@@ -51,6 +51,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
 
     private Runnable cancelTimer = () -> {};
     private long sentNanos;
+    private long carriedAcknowledgement;
     private SeenLog.Before before;
 
     /** Of the last response; null if it can't be read. */
@@ -239,6 +240,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         if (session == null) {
             return Proposer.encodeWithoutSession(command);
         }
+        carriedAcknowledgement = acknowledged;
         return session.encode(rejection == null ? command : ClusterSession.noOp(), sequence, after, acknowledged);
     }
 
@@ -282,7 +284,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         if (session == null) {
             engine.seen().applied(response.index(), before);
         } else {
-            session.responded(sequence, response, result, sentNanos);
+            session.responded(sequence, carriedAcknowledgement, response, result, sentNanos);
         }
         if (rejection != null && result.hasDone()) {
             failed(rejection);

@@ -136,7 +136,6 @@ final class Listing {
     private void ended(Throwable failure, Runnable answered) {
         Found complete = null;
         synchronized (this) {
-            underWay--;
             if (failure == null) {
                 try {
                     answered.run();
@@ -146,6 +145,8 @@ final class Listing {
                     return;
                 }
             }
+            // Only now, since a request that was begun above may end at once, and must not take the list for complete.
+            underWay--;
             if (failure == null || Failures.code(failure) == Code.NONODE) {
                 beginWaiting();
                 complete = underWay == 0 ? new Found(instances, index) : null;

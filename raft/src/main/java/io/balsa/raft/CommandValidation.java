@@ -4,6 +4,7 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
 import java.util.ArrayDeque;
@@ -50,7 +51,7 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     @Override
     public CompletableFuture<ClientResponse> submit(ClientRequest request) {
         if (!(request instanceof ClientRequest.Propose command)
-                || command.command().length > options.maxCommandBytes()) {
+                || SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes()) {
             return node.submit(request);
         }
         Pending pending = new Pending(command, new CompletableFuture<>());
@@ -82,7 +83,10 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
             return 0;
         }
         try {
-            validator.accept(pending.command().command().clone());
+            byte[] command = SessionCommand.applicationCommand(pending.command().command());
+            if (command != null) {
+                validator.accept(command);
+            }
         } catch (Throwable rejection) {
             // A poison command may cause an error too, such as a stack overflow.
             pending.response().complete(new ClientResponse.Invalid("the validator rejected it: " + rejection));

@@ -1,18 +1,11 @@
 package io.balsa.raft;
 
-import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.LogEntry;
-import io.balsa.raft.port.CommandFailedException;
-import io.balsa.raft.port.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,12 +17,10 @@ import java.util.function.Supplier;
  *
  * @param <M> the type of the state
  */
-final class FunctionReads<M> implements StateMachine {
-    private static final byte[] EMPTY = new byte[0];
+final class FunctionReads<M> {
     private static final int MARK_BYTES = 16;
 
     private final Supplier<? extends M> state;
-    private final StateMachine machine;
     /**
      * The content of all queries that stand for functions. It is random, so that no application sends the same bytes.
      */
@@ -59,13 +50,9 @@ final class FunctionReads<M> implements StateMachine {
         }
     }
 
-    /**
-     * @param state returns the present state; called before each function
-     * @param machine the replicated state machine
-     */
-    FunctionReads(Supplier<? extends M> state, StateMachine machine) {
+    /** @param state returns the present state; called before each function */
+    FunctionReads(Supplier<? extends M> state) {
         this.state = state;
-        this.machine = machine;
         new SecureRandom().nextBytes(mark);
     }
 
@@ -99,59 +86,17 @@ final class FunctionReads<M> implements StateMachine {
         return read.result();
     }
 
-    @Override
-    public void read(byte[] query, CompletableFuture<byte[]> reply) {
-        if (!Arrays.equals(query, mark)) {
-            machine.read(query, reply);
-            return;
-        }
+    /** Whether a query stands for a function. */
+    boolean isFunction(byte[] query) {
+        return Arrays.equals(query, mark);
+    }
+
+    /** Runs the function that a query stands for. Called by the node, between two commands. */
+    void run(byte[] query) {
         FunctionRead<M, ?> read = reads.get(new Query(query));
         // The read may have timed out before the node reached it.
         if (read != null) {
             read.run(state.get());
         }
-        reply.complete(EMPTY);
-    }
-
-    @Override
-    public byte[] apply(LogEntry entry) {
-        try {
-            return machine.apply(entry);
-        } catch (OutOfMemoryError failure) {
-            throw failure;
-        } catch (RuntimeException | Error failure) {
-            throw new CommandFailedException(describe(entry, failure), failure);
-        }
-    }
-
-    /** Describes the failure. Every member has the same entry, and applies it again after each start. */
-    private String describe(LogEntry entry, Throwable failure) {
-        String name = state.get().getClass().getSimpleName();
-        return entry.type() == EntryType.COMMAND
-                ? name + " failed on the command at index " + entry.index() + ", of " + entry.payload().length
-                        + " bytes, with " + failure
-                        + ". Correct it so that it returns a result for this command, and start all members with it"
-                : name + " failed at index " + entry.index() + ", without a command, with " + failure
-                        + ". Correct it, and start all members with it";
-    }
-
-    @Override
-    public long nextDeadlineMillis() {
-        return machine.nextDeadlineMillis();
-    }
-
-    @Override
-    public void measureIdle(LongSupplier idleMillis) {
-        machine.measureIdle(idleMillis);
-    }
-
-    @Override
-    public Snapshot cutSnapshot() {
-        return machine.cutSnapshot();
-    }
-
-    @Override
-    public void restore(InputStream input) throws IOException {
-        machine.restore(input);
     }
 }

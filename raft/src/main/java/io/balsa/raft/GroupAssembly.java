@@ -28,11 +28,11 @@ final class GroupAssembly<M> {
         this.port = port;
         this.group = group;
         this.calls = parts.keep("calls", new GroupCalls(port, description.settings.clusterId, group));
-        this.reads = new FunctionReads<>(replica.state(), replica.machine());
+        this.reads = new FunctionReads<>(replica.state());
         this.leaders = new LeaderListeners(description.id, port.executor());
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
-        this.machine = new GroupMachine(name, description, reads, replica.disk(), port.states(), leaders);
+        this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders);
         this.parts = parts;
         this.replica = replica;
     }
@@ -65,19 +65,29 @@ final class GroupAssembly<M> {
             machine.warnIfSlow();
             member.claimIfPreferred();
         }));
-        port.clients()
-                .begin(
-                        group,
-                        description
-                                .validator
-                                .<RaftService>map(validator -> parts.keep(
-                                        "validator",
-                                        CommandValidation.before(
-                                                node,
-                                                command -> validator.accept(group, command),
-                                                options,
-                                                port.states().newSlot())))
-                                .orElse(node));
+        peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
+        port.clients().begin(group, serviceOf(node, options, peers));
+        // The last part is closed first, so the commands in flight end while the node still runs.
+        parts.keep("commands", () -> calls.drain(description.requestTimeout));
         return new RaftGroup<>(name, node, calls, reads, leaders, peers.versions(), description.requestTimeout, close);
+    }
+
+    private RaftService serviceOf(RaftNode node, RaftOptions options, GroupPeers peers) {
+        RaftService validated = description
+                .validator
+                .<RaftService>map(validator -> parts.keep(
+                        "validator",
+                        CommandValidation.before(
+                                node,
+                                command -> validator.accept(group, command),
+                                options,
+                                port.states().newSlot())))
+                .orElse(node);
+        return new GroupQueries<>(
+                validated,
+                reads,
+                new SessionSupport(replica.sessions(), node, peers.transports()),
+                replica.hasOwnQueries(),
+                options.maxCommandBytes());
     }
 }

@@ -12,7 +12,6 @@ import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The calls of an application to its group. Commands first go to this node, and then to the leader that this node
@@ -20,14 +19,14 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class GroupCalls implements AutoCloseable {
     /** Frames are larger than the largest command, and responses may take longer than usual. */
-    private static final ServiceConnectionLimits LIMITS =
-            new ServiceConnectionLimits(8 << 20, 60_000, 2_000, 5_000, 5_000, 50);
+    static final ServiceConnectionLimits LIMITS = new ServiceConnectionLimits(8 << 20, 60_000, 2_000, 5_000, 5_000, 50);
+
+    private static final String CLOSED = "the node was closed";
 
     private final RaftClient commands;
     private final RaftClient reads;
     private final MemberChanges memberChanges;
-    /** The highest index whose effect this application has seen. */
-    private final AtomicLong seenIndex = new AtomicLong();
+    private final GroupSession session;
 
     /** @param group the name under which the other members know the group */
     GroupCalls(GroupPort port, String clusterId, String group) {
@@ -48,6 +47,7 @@ final class GroupCalls implements AutoCloseable {
                 .executor(port.answers())
                 .timer(port.timer().shared())
                 .build();
+        session = new GroupSession(commands, reads, Optional.of(port.address()));
         memberChanges = new MemberChanges(commands, port.timer());
     }
 
@@ -62,29 +62,12 @@ final class GroupCalls implements AutoCloseable {
     }
 
     CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        // Copies, because the log keeps the command and the state may keep the result. The application may change its
-        // own arrays.
-        CompletableFuture<?> unused = commands.propose(command.clone(), timeout, false)
-                .whenComplete((applied, failure) -> {
-                    if (failure == null) {
-                        seen(applied.index());
-                        result.complete(applied.result().clone());
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        return result;
+        return session.propose(command, timeout);
     }
 
     /** Sends a query. The future completes when the query was answered. */
     CompletableFuture<?> read(ReadConsistency consistency, byte[] query, Duration timeout) {
-        long minIndex = consistency == ReadConsistency.SESSION ? seenIndex.get() : 0;
-        return reads.read(consistency, minIndex, query, timeout).whenComplete((answer, failure) -> {
-            if (failure == null) {
-                seen(answer.appliedIndex());
-            }
-        });
+        return session.read(consistency, query, timeout);
     }
 
     /** Changes the members. The future completes when the change is in effect. */
@@ -96,8 +79,9 @@ final class GroupCalls implements AutoCloseable {
         return memberChanges.transferLeadership(voter, timeout);
     }
 
-    private void seen(long index) {
-        seenIndex.accumulateAndGet(index, Math::max);
+    /** Rejects later commands, and waits for the earlier ones. */
+    void drain(Duration timeout) {
+        session.drain(CLOSED, timeout);
     }
 
     /** Fails all calls, including later ones. */
@@ -109,6 +93,6 @@ final class GroupCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        end("the node was closed");
+        end(CLOSED);
     }
 }

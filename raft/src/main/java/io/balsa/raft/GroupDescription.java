@@ -25,10 +25,13 @@ import java.util.function.UnaryOperator;
  * @param <B> the builder itself
  */
 abstract class GroupDescription<B extends GroupDescription<B>> {
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
     final NodeId id;
     final NodeSettings settings;
     Optional<TlsOptions> tls = Optional.empty();
-    Duration requestTimeout = Duration.ofSeconds(10);
+    Duration requestTimeout = REQUEST_TIMEOUT;
+    boolean acceptsClientCertificates;
     boolean hasQuickState;
     int applicationVersion;
 
@@ -103,6 +106,15 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     }
 
     /**
+     * With {@link #tls}, lets a {@link RaftGroupClient} connect with a client certificate of the CA. It may propose and query, but not change the
+     * members or the leader, take a backup, or act as a member. Default: every connection needs a certificate like those of the members.
+     */
+    public B acceptClientCertificates() {
+        acceptsClientCertificates = true;
+        return self();
+    }
+
+    /**
      * Encrypts commands and snapshots in the data directory. Default: plain text. It may change at each start: new data needs the current key,
      * and the keys of older data must be given too. Each member may have keys of its own.
      */
@@ -169,11 +181,15 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
 
     /** The timeout of calls that have none of their own. It includes the wait for a leader. Default: 10 s. */
     public B requestTimeout(Duration timeout) {
+        requestTimeout = checkedTimeout(timeout);
+        return self();
+    }
+
+    static Duration checkedTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
             throw new IllegalArgumentException("the request timeout must be at least 1 ms, not " + timeout);
         }
-        requestTimeout = timeout;
-        return self();
+        return timeout;
     }
 
     /**

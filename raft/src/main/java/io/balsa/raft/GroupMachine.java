@@ -1,18 +1,22 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,12 +28,16 @@ import org.slf4j.LoggerFactory;
 /** The application's state as its node sees it: on which threads it runs, and who is told of its progress and its failures. */
 final class GroupMachine implements HostedMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
+    private static final byte[] EMPTY = new byte[0];
     private static final long SLOW_SECONDS = 1;
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;
     private final GroupDescription<?> description;
+    private final Replica<?> replica;
     private final StateMachine machine;
+    private final GroupSessions sessions;
+    private final FunctionReads<?> reads;
 
     /** Empty for a state in memory. */
     private final Optional<HostedMachine> disk;
@@ -43,14 +51,17 @@ final class GroupMachine implements HostedMachine {
     GroupMachine(
             String name,
             GroupDescription<?> description,
-            StateMachine machine,
-            Optional<HostedMachine> disk,
+            Replica<?> replica,
+            FunctionReads<?> reads,
             StateThreads threads,
             LeaderListeners listeners) {
         this.name = name;
         this.description = description;
-        this.machine = machine;
-        this.disk = disk;
+        this.replica = replica;
+        this.machine = replica.machine();
+        this.sessions = replica.sessions();
+        this.reads = reads;
+        this.disk = replica.disk();
         this.threads = threads;
         this.applier = threads.newSlot();
         this.listeners = listeners;
@@ -137,7 +148,7 @@ final class GroupMachine implements HostedMachine {
     /** The node takes an {@link IOException} for a corrupt snapshot. One of the application must not look like that. */
     @Override
     public void restore(InputStream input) throws IOException {
-        WatchedInput watched = new WatchedInput(input);
+        WatchedInput watched = new WatchedInput(disk.isPresent() ? input : sessions.restore(input));
         try {
             machine.restore(watched);
         } catch (IOException failure) {
@@ -153,12 +164,42 @@ final class GroupMachine implements HostedMachine {
 
     @Override
     public byte[] apply(LogEntry entry) {
-        return machine.apply(entry);
+        if (disk.isPresent()) {
+            return machine.apply(entry);
+        }
+        GroupSessions.Step step = sessions.take(entry);
+        return sessions.respond(step, execute(step.entry()));
+    }
+
+    private byte[] execute(LogEntry entry) {
+        try {
+            return machine.apply(entry);
+        } catch (OutOfMemoryError failure) {
+            throw failure;
+        } catch (RuntimeException | Error failure) {
+            throw new CommandFailedException(describe(entry, failure), failure);
+        }
+    }
+
+    /** Describes the failure. Every member has the same entry, and applies it again after each start. */
+    private String describe(LogEntry entry, Throwable failure) {
+        String state = replica.state().get().getClass().getSimpleName();
+        return entry.type() == EntryType.COMMAND
+                ? state + " failed on the command at index " + entry.index() + ", of " + entry.payload().length
+                        + " bytes, with " + failure
+                        + ". Correct it so that it returns a result for this command, and start all members with it"
+                : state + " failed at index " + entry.index() + ", without a command, with " + failure
+                        + ". Correct it, and start all members with it";
     }
 
     @Override
     public void read(byte[] query, CompletableFuture<byte[]> reply) {
-        machine.read(query, reply);
+        if (reads.isFunction(query)) {
+            reads.run(query);
+            reply.complete(EMPTY);
+        } else {
+            machine.read(query, reply);
+        }
     }
 
     @Override
@@ -173,6 +214,29 @@ final class GroupMachine implements HostedMachine {
 
     @Override
     public Snapshot cutSnapshot() {
-        return machine.cutSnapshot();
+        return disk.isPresent() ? machine.cutSnapshot() : new WithSessions(sessions.toBytes(), machine.cutSnapshot());
+    }
+
+    private record WithSessions(byte[] sessions, Snapshot state) implements Snapshot {
+        @Override
+        public long index() {
+            return state.index();
+        }
+
+        @Override
+        public void writeTo(OutputStream output) throws IOException {
+            output.write(sessions);
+            state.writeTo(output);
+        }
+
+        @Override
+        public long retainedBytes() {
+            return state.retainedBytes();
+        }
+
+        @Override
+        public void close() {
+            state.close();
+        }
     }
 }

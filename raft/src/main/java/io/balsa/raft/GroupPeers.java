@@ -2,11 +2,14 @@ package io.balsa.raft;
 
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.sessions.SessionCommand;
 
 /** What the hosts of groups tell each other beside Raft's messages. */
-record GroupPeers(LeaderPriorities priorities, ApplicationVersions versions) {
+record GroupPeers(NettyGroupTransports transports, LeaderPriorities priorities, ApplicationVersions versions) {
     static GroupPeers over(NettyGroupTransports transports, RaftOptions options, int applicationVersion) {
+        transports.setCommandFormat(SessionCommand.FORMAT);
         return new GroupPeers(
+                transports,
                 LeaderPriorities.over(transports.memberMessages(), options),
                 ApplicationVersions.over(transports, applicationVersion));
     }

@@ -48,6 +48,7 @@ record GroupPort(
         Executor callbacks = description.callbacks(parts);
         Tls tls = Tls.openForNode(
                 description.tls, HostAndPort.parse(identity.clientAddress()).host());
+        tls = description.acceptsClientCertificates ? tls.admittingClients() : tls;
         HeapBounds heap = HeapBounds.ofThisProcess();
         ClientCapacity capacity =
                 new ClientCapacity(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);

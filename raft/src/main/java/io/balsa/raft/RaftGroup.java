@@ -111,9 +111,11 @@ public final class RaftGroup<M> implements AutoCloseable {
     /**
      * Proposes a command, which all members then apply. If there is no leader, the call waits for one.
      *
-     * <p>The command is applied once, or the future fails and says that this is unknown. For example, if the connection
-     * to the leader breaks, the command may or may not have been applied. To find out, read the state, or send a
-     * command that the state recognizes when it is repeated. Cancelling the future does not take the command back.
+     * <p>The commands of this object take effect <em>once and in the order of their calls, or not at all</em>, also through a failover, and
+     * many may be in flight. One that has failed is never applied after a later one. The outcome is unknown if the timeout ends first; then read the
+     * state. Cancelling the future does not take the command back.
+     *
+     * <p>Until all members run a version of Balsa with this guarantee, commands may overtake each other, and a failover leaves outcomes unknown.
      *
      * @param command passed to {@link ReplicatedState#apply}; at most 1 MiB, unless the options say otherwise
      * @param timeout after this time the future fails
@@ -280,8 +282,8 @@ public final class RaftGroup<M> implements AutoCloseable {
     }
 
     /**
-     * Stops this member. A leader first transfers its leadership. Calls that are under way fail, and their exceptions
-     * say what is known about them. If that matters, wait for their futures before you call this method. Closing twice does nothing.
+     * Stops this member. It first completes its commands in flight, for at most the request timeout, and a leader transfers its leadership. Other calls
+     * fail, and their exceptions say what is known about them. Closing twice does nothing.
      *
      * <p>No call to the state begins after this method has returned. It waits up to 30 s for one that is running, also on an interrupted thread.
      */
@@ -309,7 +311,9 @@ public final class RaftGroup<M> implements AutoCloseable {
      */
     public static final class Builder<M> extends GroupDescription<Builder<M>> {
         /** The name of the only group, as the members use it on their connections. */
-        private static final String ONLY_GROUP = "only";
+        static final String ONLY_GROUP = "only";
+
+        static final String CLUSTER_ID = "raft-group";
 
         /** Changes the connections to the other members, for {@link LocalGroup}. */
         UnaryOperator<Transport> transport = UnaryOperator.identity();
@@ -317,7 +321,7 @@ public final class RaftGroup<M> implements AutoCloseable {
         private Supplier<Replica<M>> newReplica;
 
         private Builder(String nodeId) {
-            super(nodeId, "raft-group");
+            super(nodeId, CLUSTER_ID);
         }
 
         @Override

@@ -78,8 +78,10 @@ public final class RaftGroups implements AutoCloseable {
 
     /** The settings of this process. */
     public static final class Builder extends GroupDescription<Builder> {
+        static final String CLUSTER_ID = "raft-groups";
+
         private Builder(String nodeId) {
-            super(nodeId, "raft-groups");
+            super(nodeId, CLUSTER_ID);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.raft.storage.Syncer;
@@ -17,17 +18,19 @@ import java.util.function.Supplier;
  *
  * @param state returns the object that functions read; another object after a snapshot was restored
  * @param machine the state machine for the node
+ * @param sessions which a state on disk applies itself, and {@link GroupMachine} otherwise
  * @param store runs an action on a state on disk, from any thread, unless it is closed; empty for a state in memory
  */
-record Replica<M>(Supplier<M> state, StateMachine machine, Optional<Predicate<Consumer<M>>> store) {
+record Replica<M>(
+        Supplier<M> state, StateMachine machine, GroupSessions sessions, Optional<Predicate<Consumer<M>>> store) {
     /** @param newState returns a new, empty state at each call */
     static <M extends ReplicatedState> Replica<M> of(Supplier<? extends M> newState) {
         ReplicatedStateMachine<M> machine = new ReplicatedStateMachine<>(newState);
-        return new Replica<>(machine::state, machine, Optional.empty());
+        return new Replica<>(machine::state, machine, new GroupSessions(), Optional.empty());
     }
 
     static <M extends StateMachine> Replica<M> of(M machine) {
-        return new Replica<>(() -> machine, machine, Optional.empty());
+        return new Replica<>(() -> machine, machine, new GroupSessions(), Optional.empty());
     }
 
     /**
@@ -46,7 +49,12 @@ record Replica<M>(Supplier<M> state, StateMachine machine, Optional<Predicate<Co
                 new StoreDirectory(state, Syncer.DISK),
                 description.settings.clusterId + "/" + group,
                 description.wayOut());
-        return new Replica<>(machine::store, machine, Optional.of(machine::readConcurrently));
+        return new Replica<>(machine::store, machine, machine.sessions(), Optional.of(machine::readConcurrently));
+    }
+
+    /** Whether the application has given a {@link StateMachine}, which answers queries itself. */
+    boolean hasOwnQueries() {
+        return store.isEmpty() && !(machine instanceof ReplicatedStateMachine);
     }
 
     Optional<HostedMachine> disk() {

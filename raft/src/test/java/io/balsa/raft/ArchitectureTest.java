@@ -37,6 +37,7 @@ class ArchitectureTest {
     private static final String PORT = ROOT + ".port";
     private static final String THREADS = ROOT + ".threads";
     private static final String HOSTED = ROOT + ".hosted";
+    private static final String SESSIONS = ROOT + ".sessions";
     private static final String NODE = ROOT + ".node";
     private static final String CLIENT = ROOT + ".client";
     private static final String ADAPTER = ROOT + ".adapter";
@@ -98,16 +99,16 @@ class ArchitectureTest {
     static final ArchRule THREADS_KNOW_ONLY_PORT = ours(THREADS, PORT, THREADS);
 
     @ArchTest
-    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, THREADS, HOSTED, NODE);
+    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, THREADS, HOSTED, SESSIONS, NODE);
 
     @ArchTest
     static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, THREADS, HOSTED);
 
     @ArchTest
-    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEAP, CLIENT);
+    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEAP, SESSIONS, CLIENT);
 
     @ArchTest
-    static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(ROOT + ".sessions", CORE, ROOT + ".sessions");
+    static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(SESSIONS, CORE, SESSIONS);
 
     /** They only call what has the same name in {@code port}, {@code storage} or {@code network}. */
     private static final DescribedPredicate<JavaClass> OPENS_FOR_APPLICATIONS = describe(
@@ -122,7 +123,7 @@ class ArchitectureTest {
             noClasses().that(not(resideInAPackage(ADAPTER))).should().dependOnClassesThat(OPENS_FOR_APPLICATIONS);
 
     @ArchTest
-    static final ArchRule STORAGE_KNOWS_NO_NETWORK = ours(STORAGE, CORE, PORT, HOSTED, ADAPTER, STORAGE);
+    static final ArchRule STORAGE_KNOWS_NO_NETWORK = ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, STORAGE);
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE =

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
@@ -53,7 +54,8 @@ class SlowStateTest extends GroupFixture {
         });
         for (String price : List.of("3", "4")) {
             await(() -> inARead || blocked.isDone());
-            CompletableFuture<?> unused = leader.propose(command("tea=" + price));
+            // Without a session, whose opening would wait for the state.
+            CompletableFuture<?> unused = leader.client().propose(command("tea=" + price), TIMEOUT, false);
             await(() -> price.equals(get(follower.read(state -> state.words.get("tea")))));
         }
         assertThat(leader.isLeader()).isTrue();
@@ -108,12 +110,16 @@ class SlowStateTest extends GroupFixture {
     @Test
     void closeWaitsForTheCurrentCommandAndAppliesNoOther() throws Exception {
         Words state = new Words();
-        RaftGroup<Words> group = start(members.builder("n1", data).state(() -> state));
-        get(propose(group, "first=1"));
-        long before = group.status().commitIndex();
+        RaftGroup<Words> group = members.builder("n1", data)
+                .requestTimeout(Duration.ofMillis(1))
+                .state(() -> state)
+                .start();
+        open.add(group);
+        get(group.propose(command("first=1"), TIMEOUT));
+        long before = state.index;
         state.gate = newGate();
         List<CompletableFuture<byte[]>> calls = IntStream.range(0, 100)
-                .mapToObj(i -> group.propose(command(i + "=1")))
+                .mapToObj(i -> group.propose(command(i + "=1"), TIMEOUT))
                 .toList();
         await(() -> group.status().commitIndex() >= before + 100 && state.index > before);
         FutureTask<Integer> closing = new FutureTask<>(() -> {

@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.StateMachine;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -37,15 +36,8 @@ final class Words implements ReplicatedState {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /**
-     * Proposes a command that sets a word. While it is under way, a young group may change its leader. Then it is unknown
-     * whether the command was applied, and it is proposed again. So the word before may be the new one.
-     */
     static CompletableFuture<byte[]> propose(RaftGroup<Words> group, String text) {
-        return group.propose(command(text))
-                .exceptionallyCompose(failure -> failure instanceof OutcomeUnknownException
-                        ? propose(group, text)
-                        : CompletableFuture.failedFuture(failure));
+        return group.propose(command(text));
     }
 
     @Override

@@ -25,6 +25,9 @@ final class ClientIdentities {
     static final AttributeKey<PeerCertificate> CERTIFICATE =
             AttributeKey.valueOf(ClientIdentities.class, "certificate");
 
+    /** Set for a client at the port for nodes that has not shown the certificate of one. */
+    static final AttributeKey<Boolean> IS_OUTSIDER = AttributeKey.valueOf(ClientIdentities.class, "outsider");
+
     private ClientIdentities() {}
 
     /**
@@ -32,6 +35,9 @@ final class ClientIdentities {
      * may a connection say whose requests it carries.
      */
     static ClientIdentity atPortForNodes(Hello hello, Channel channel) {
+        if (channel.hasAttr(IS_OUTSIDER)) {
+            return ClientIdentity.anonymous(HandshakeAcceptor.hostOf(channel));
+        }
         return hello.getForwardedFor().isEmpty()
                 ? ClientIdentity.member(HandshakeAcceptor.hostOf(channel))
                 : new ClientIdentity(

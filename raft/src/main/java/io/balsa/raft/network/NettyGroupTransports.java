@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,6 +179,13 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         refuseRemoved();
         formerMembers.addAll(group.members().members());
         scheduleDisconnect();
+    }
+
+    /** While the condition holds, sends no message of a started group to a server that announces no command format, and so would misread its log. */
+    public void excludeEarlierVersions(String group, BooleanSupplier condition) {
+        groups.all().stream()
+                .filter(each -> each.name().equals(group) || each.name().equals(ONLY_GROUP))
+                .forEach(each -> each.excludeEarlierVersions(condition));
     }
 
     void send(NettyGroupTransport group, Message message) {

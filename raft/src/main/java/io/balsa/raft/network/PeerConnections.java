@@ -187,6 +187,17 @@ final class PeerConnections {
     }
 
     private CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {
+        if (!tls.mayBeNode(channel)) {
+            if (hello.getKind() != Hello.Kind.CLIENT) {
+                String reason = "its certificate is not valid for servers, as that of a node must be";
+                return CompletableFuture.completedFuture(new HandshakeAcceptor.Decision(
+                        HandshakeAcceptor.hostOf(channel),
+                        Handshake.refuse(identity, HelloReply.Verdict.WRONG_KIND, reason),
+                        null,
+                        0));
+            }
+            channel.attr(ClientIdentities.IS_OUTSIDER).set(true);
+        }
         GroupClients served = clients;
         return served != null && hello.getKind() == Hello.Kind.CLIENT
                 ? served.decide(hello, channel)

@@ -1,7 +1,9 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.tls.PeerCertificate;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
@@ -19,7 +21,14 @@ public final class Tls {
     private final Optional<TlsContext> context;
     private final Predicate<InetAddress> isOnThisMachine;
 
+    private final boolean admitsClientsAmongNodes;
+
     private Tls(Optional<TlsContext> context, Predicate<InetAddress> isOnThisMachine) {
+        this(context, isOnThisMachine, false);
+    }
+
+    private Tls(Optional<TlsContext> context, Predicate<InetAddress> isOnThisMachine, boolean admitsClientsAmongNodes) {
+        this.admitsClientsAmongNodes = admitsClientsAmongNodes;
         this.context = context;
         this.isOnThisMachine = isOnThisMachine;
     }
@@ -75,6 +84,17 @@ public final class Tls {
         return tls;
     }
 
+    /** The same for a port for nodes that also completes the TLS handshake of clients. They then count as no members. */
+    public Tls admittingClients() {
+        return new Tls(context, isOnThisMachine, true);
+    }
+
+    /** Whether the other side of a connection at the port for nodes may act as a node. */
+    boolean mayBeNode(Channel channel) {
+        PeerCertificate certificate = channel.attr(ClientIdentities.CERTIFICATE).get();
+        return !admitsClientsAmongNodes || context.isEmpty() || (certificate != null && certificate.mayBeOfNode());
+    }
+
     /** The files of TLS; empty for connections in plain text. */
     public Optional<TlsContext> context() {
         return context;
@@ -104,7 +124,8 @@ public final class Tls {
      * @param tlsWork computes the keys and checks the certificates
      */
     void addToListener(ChannelPipeline pipeline, TlsPort port, HandshakeAcceptor handshake, Executor tlsWork) {
-        context.ifPresent(tls -> pipeline.addLast(new TlsDetector(tls, port, handshake, tlsWork)));
+        context.ifPresent(tls -> pipeline.addLast(
+                new TlsDetector(tls, port.onlyNodes() && !admitsClientsAmongNodes, port.wayOut(), handshake, tlsWork)));
     }
 
     static SslHandler handler(SSLEngine engine) {

@@ -16,13 +16,15 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
     private static final int TLS_HANDSHAKE = 0x16;
 
     private final TlsContext tls;
-    private final TlsPort port;
+    private final boolean onlyNodes;
+    private final String wayOut;
     private final HandshakeAcceptor handshake;
     private final Executor tlsWork;
 
-    TlsDetector(TlsContext tls, TlsPort port, HandshakeAcceptor handshake, Executor tlsWork) {
+    TlsDetector(TlsContext tls, boolean onlyNodes, String wayOut, HandshakeAcceptor handshake, Executor tlsWork) {
         this.tls = tls;
-        this.port = port;
+        this.onlyNodes = onlyNodes;
+        this.wayOut = wayOut;
         this.handshake = handshake;
         this.tlsWork = tlsWork;
     }
@@ -37,9 +39,9 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = context.pipeline();
         if (first.getUnsignedByte(first.readerIndex()) == TLS_HANDSHAKE) {
             pipeline.addAfter(context.name(), null, new TlsAcceptor(tls));
-            pipeline.addAfter(context.name(), null, Tls.handler(tls.accepting(port.onlyNodes()), tlsWork));
+            pipeline.addAfter(context.name(), null, Tls.handler(tls.accepting(onlyNodes), tlsWork));
         } else {
-            handshake.refuseAll(port.wayOut());
+            handshake.refuseAll(wayOut);
         }
         context.fireChannelRead(first);
         pipeline.remove(this);

@@ -7,6 +7,7 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.RequestTrace;
 import io.balsa.raft.port.Responses;
+import io.balsa.raft.sessions.SessionCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -139,9 +140,9 @@ final class Admission {
     }
 
     private CompletableFuture<ClientResponse> admitProposal(ClientRequest.Propose request) {
-        byte[] command = request.command();
-        if (command.length > options.maxCommandBytes()) {
-            return proposals.refused(tooLarge("command", command.length));
+        int bytes = SessionCommand.applicationBytes(request.command());
+        if (bytes > options.maxCommandBytes()) {
+            return proposals.refused(tooLarge("command", bytes));
         }
         return proposals.admit(new Proposal(request, proposals), leader);
     }

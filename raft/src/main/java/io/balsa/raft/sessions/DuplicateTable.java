@@ -180,6 +180,11 @@ public final class DuplicateTable {
         }
     }
 
+    /** The sequence numbers of the stored results, ascending. */
+    long[] sequences() {
+        return Arrays.copyOfRange(sequences, first, end);
+    }
+
     public int size() {
         return end - first;
     }

@@ -24,9 +24,10 @@ import java.util.zip.CRC32C;
  * <pre>
  * header  magic 4 | length of the whole manifest 4 | number of items 4
  * item    path as of DataOutput.writeUTF | size 8, or -1 for a directory | CRC32C 4
+ * end     the sessions of the group, as of GroupSessions
  * </pre>
  */
-record CheckpointManifest(List<Item> items, byte[] bytes) {
+record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
     /** The bytes that {@link #lengthOf} needs. */
     static final int START_BYTES = 8;
 
@@ -51,7 +52,7 @@ record CheckpointManifest(List<Item> items, byte[] bytes) {
      *
      * @param progress called before each file, and may throw to abort
      */
-    static CheckpointManifest of(Path directory, Flushable progress) throws IOException {
+    static CheckpointManifest of(Path directory, byte[] sessions, Flushable progress) throws IOException {
         List<Item> items = new ArrayList<>();
         List<Path> paths = StoreDirectory.walk(directory);
         for (Path path : paths.subList(1, paths.size())) {
@@ -81,11 +82,13 @@ record CheckpointManifest(List<Item> items, byte[] bytes) {
             output.writeLong(item.size());
             output.writeInt(item.checksum());
         }
+        output.write(sessions);
         if (bytes.size() > MAX_BYTES) {
             throw new IOException("the checkpoint has too many files: " + items.size());
         }
         return new CheckpointManifest(
                 items,
+                sessions,
                 ByteBuffer.wrap(bytes.toByteArray())
                         .putInt(Integer.BYTES, bytes.size())
                         .array());
@@ -140,7 +143,7 @@ record CheckpointManifest(List<Item> items, byte[] bytes) {
             }
             items.add(item);
         }
-        CheckpointManifest manifest = new CheckpointManifest(items, bytes);
+        CheckpointManifest manifest = new CheckpointManifest(items, input.readAllBytes(), bytes);
         if (!manifest.describe(announced.metadata()).equals(announced)) {
             throw new IOException("the manifest of a checkpoint does not match its checksum");
         }

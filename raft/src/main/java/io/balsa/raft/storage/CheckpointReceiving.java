@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,7 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
 
     private final StoreDirectory directory;
     private final SnapshotDescription description;
-    private final Runnable onReceived;
+    private final Consumer<byte[]> onReceived;
     private final Path incoming;
     private final Path files;
     private final ByteArrayOutputStream manifestBytes = new ByteArrayOutputStream();
@@ -43,8 +44,8 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     private final CRC32C checksum = new CRC32C();
     private long unsyncedBytes;
 
-    /** @param onReceived called when the checkpoint is durable under its final name */
-    CheckpointReceiving(StoreDirectory directory, SnapshotDescription description, Runnable onReceived)
+    /** @param onReceived gets the sessions when the checkpoint is durable under its final name */
+    CheckpointReceiving(StoreDirectory directory, SnapshotDescription description, Consumer<byte[]> onReceived)
             throws IOException {
         this.directory = directory;
         this.description = description;
@@ -195,7 +196,7 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
         } catch (IOException e) {
             throw giveUp(e);
         }
-        onReceived.run();
+        onReceived.accept(manifest.sessions());
         StoreDirectory.deleteQuietly(incoming);
         return true;
     }

@@ -8,6 +8,7 @@ import io.balsa.raft.port.StorageException;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The snapshots of a state on disk. A local snapshot is only a marker of a few bytes in an ordinary storage. It says that the store is durable up
+ * The snapshots of a state on disk. A local snapshot is only a marker in an ordinary storage. It says that the store is durable up
  * to its index, or that a received checkpoint of that index is. What is sent and received are checkpoints. Thread-safe.
  */
 final class CheckpointStorage implements SnapshotStorage, Checkpoints {
-    /** The content of a marker. No state in memory takes it for one of its formats. */
+    /** The start of a marker; the sessions of the group follow. No state in memory takes it for one of its formats. */
     static final byte[] MARKER = {-1, -1, -1, -1};
 
     private final SnapshotStorage markers;
@@ -88,10 +89,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
      *
      * @param progress see {@link CheckpointManifest#of}
      */
-    void offer(Path files, Flushable progress) throws IOException {
+    void offer(Path files, byte[] sessions, Flushable progress) throws IOException {
         isChecksumming = true;
         try {
-            add(files, CheckpointManifest.of(files, progress));
+            add(files, CheckpointManifest.of(files, sessions, progress));
         } finally {
             isChecksumming = false;
         }
@@ -149,20 +150,27 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public Receiving receive(SnapshotDescription description) {
         try {
-            return new CheckpointReceiving(directory, description, () -> mark(description.metadata()));
+            return new CheckpointReceiving(directory, description, sessions -> mark(description.metadata(), sessions));
         } catch (IOException e) {
             throw DurableFiles.writeFailure("receive a checkpoint for", directory.store(), e);
         }
     }
 
+    static byte[] markerWith(byte[] sessions) {
+        return ByteBuffer.allocate(MARKER.length + sessions.length)
+                .put(MARKER)
+                .put(sessions)
+                .array();
+    }
+
     /** From here on, a restart installs the received checkpoint. */
-    private void mark(SnapshotMetadata metadata) {
+    private void mark(SnapshotMetadata metadata, byte[] sessions) {
         synchronized (this) {
             requireDifferent(metadata, writing);
             marking = metadata;
         }
         try (Writing marker = markers.write(metadata)) {
-            marker.output().write(MARKER);
+            marker.output().write(markerWith(sessions));
             marker.publish();
         } catch (IOException e) {
             throw DurableFiles.writeFailure("mark a checkpoint for", directory.store(), e);

@@ -10,6 +10,8 @@ import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.sessions.GroupSessions;
+import io.balsa.raft.sessions.SessionCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -50,6 +52,9 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** Shared by concurrent reads, so that the store is not closed under them. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
+    /** As of {@link #appliedIndex}. Markers store them, and the entries that the store skips still pass through them. */
+    private final GroupSessions sessions = new GroupSessions();
+
     private CheckpointStorage snapshots;
     private boolean isConcurrent;
 
@@ -75,6 +80,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** The open store, for the thread that applies entries. After an install it is another object. */
     public S store() {
         return store;
+    }
+
+    public GroupSessions sessions() {
+        return sessions;
     }
 
     /**
@@ -151,9 +160,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
         boolean canReplay = markedIndex <= log.lastIndex() && (isInLog || (index == 0 && log.firstIndex() == 1));
         if (index < markedIndex && !canReplay) {
-            throw unusable(
-                    "is at entry " + index + ", but was synced at entry " + markedIndex
-                            + ", and the log no longer has the entries between: the store was deleted or is an older copy, or sync() is not durable");
+            throw isOlder(markedIndex, "the log no longer has the entries between");
         }
         if (index > 0
                 && !(isInLog
@@ -170,12 +177,24 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             throw unusable("is at entry " + position.index() + ", and the log does not lead to the snapshot at "
                     + marked.index());
         }
-        while (position.index() < marked.index()) {
-            long from = position.index() + 1;
-            applyAll(log.read(from, Math.min(marked.index(), from + MAX_BATCH - 1), REPLAY_BYTES));
+        // Only a whole log says which commands of sessions are duplicates.
+        boolean isWhole = log.firstIndex() == 1;
+        appliedIndex = isWhole ? 0 : position.index();
+        while (appliedIndex < marked.index()) {
+            List<LogEntry> entries =
+                    log.read(appliedIndex + 1, Math.min(marked.index(), appliedIndex + MAX_BATCH), REPLAY_BYTES);
+            if (!isWhole && entries.stream().anyMatch(entry -> SessionCommand.isIn(entry.payload()))) {
+                throw isOlder(marked.index(), "the log no longer begins at its first entry");
+            }
+            applyAll(entries);
         }
         sync();
         appliedIndex = 0;
+    }
+
+    private StorageException isOlder(long markedIndex, String whyNoRepair) {
+        return unusable("is at entry " + position.index() + ", but was synced at entry " + markedIndex + ", and "
+                + whyNoRepair + ": the store was deleted or is an older copy, or sync() is not durable");
     }
 
     private StorageException unusable(String why) {
@@ -186,8 +205,12 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     @Override
     public List<byte[]> applyAll(List<LogEntry> entries) {
         List<DiskState.Command> commands = new ArrayList<>(entries.size());
-        for (LogEntry entry : entries) {
-            if (isNewCommand(entry)) {
+        List<GroupSessions.Step> steps = new ArrayList<>(entries.size());
+        for (LogEntry logged : entries) {
+            GroupSessions.Step step = sessions.take(logged);
+            steps.add(step);
+            LogEntry entry = step.entry();
+            if (entry.type() == EntryType.COMMAND && entry.index() > position.index()) {
                 // A copy, because the log still holds the entry and sends it to other members.
                 commands.add(new DiskState.Command(
                         entry.index(),
@@ -201,15 +224,17 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         if (last.index() > position.index()) {
             Iterator<byte[]> returned =
                     write(commands, entries.get(0).index(), last).iterator();
-            Arrays.setAll(results, i -> isNewCommand(entries.get(i)) ? returned.next() : null);
+            for (int i = 0; i < results.length; i++) {
+                LogEntry entry = steps.get(i).entry();
+                if (entry.index() > position.index()) {
+                    results[i] =
+                            sessions.respond(steps.get(i), entry.type() == EntryType.COMMAND ? returned.next() : null);
+                }
+            }
             position = last;
         }
         appliedIndex = last.index();
         return Arrays.asList(results);
-    }
-
-    private boolean isNewCommand(LogEntry entry) {
-        return entry.type() == EntryType.COMMAND && entry.index() > position.index();
     }
 
     private List<byte[]> write(List<DiskState.Command> commands, long firstIndex, StorePosition last) {
@@ -267,7 +292,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         if (!isConcurrent) {
             sync();
         }
-        Cut cut = new Cut(appliedIndex);
+        Cut cut = new Cut(appliedIndex, sessions.toBytes());
         // A store that is ahead would be ahead of the receiver's log too.
         if (position.index() == appliedIndex && snapshots.isRequested()) {
             cut.makeCheckpoint();
@@ -278,11 +303,13 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** A marker, and a checkpoint if a follower waits for one. */
     private final class Cut implements Snapshot {
         private final long index;
+        private final byte[] sessionBytes;
         private Path checkpoint;
         private Exception failure;
 
-        Cut(long index) {
+        Cut(long index, byte[] sessionBytes) {
             this.index = index;
+            this.sessionBytes = sessionBytes;
         }
 
         void makeCheckpoint() {
@@ -310,10 +337,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             }
             if (checkpoint != null) {
                 // An empty write fails once the node stops.
-                snapshots.offer(checkpoint, () -> output.write(new byte[0], 0, 0));
+                snapshots.offer(checkpoint, sessionBytes, () -> output.write(new byte[0], 0, 0));
                 checkpoint = null;
             }
-            output.write(CheckpointStorage.MARKER, 0, CheckpointStorage.MARKER.length);
+            byte[] marker = CheckpointStorage.markerWith(sessionBytes);
+            output.write(marker, 0, marker.length);
         }
 
         @Override
@@ -327,7 +355,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** Gets a marker: at the start, when the store is at it or beyond, or that of a received checkpoint. */
     @Override
     public void restore(InputStream input) throws IOException {
-        input.transferTo(OutputStream.nullOutputStream());
+        input.skipNBytes(CheckpointStorage.MARKER.length);
+        sessions.restore(input).transferTo(OutputStream.nullOutputStream());
     }
 
     @Override

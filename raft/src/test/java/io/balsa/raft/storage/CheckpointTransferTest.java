@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The way of a checkpoint's files from one server to another. */
 class CheckpointTransferTest {
+    private static final byte[] SESSIONS = {1, 2, 3};
     private static final SnapshotMetadata METADATA =
             new SnapshotMetadata(7, 2, 0, Configuration.of(List.of(NodeId.of("n1"))));
 
@@ -48,7 +49,7 @@ class CheckpointTransferTest {
         Files.createFile(sender.resolve("empty"));
         Files.createDirectories(sender.resolve("sub/none"));
         Files.write(sender.resolve("sub/b"), large);
-        CheckpointManifest manifest = CheckpointManifest.of(sender, () -> {});
+        CheckpointManifest manifest = CheckpointManifest.of(sender, SESSIONS, () -> {});
         source = new CheckpointSource(sender, manifest, manifest.describe(METADATA), wasSent -> {});
         directory = new StoreDirectory(receiver, new Syncer() {
             @Override
@@ -69,7 +70,10 @@ class CheckpointTransferTest {
     }
 
     private CheckpointReceiving receive(SnapshotDescription description) throws IOException {
-        return new CheckpointReceiving(directory, description, () -> synced.add("marker"));
+        return new CheckpointReceiving(directory, description, sessions -> {
+            assertThat(sessions).isEqualTo(SESSIONS);
+            synced.add("marker");
+        });
     }
 
     private void send(CheckpointReceiving receiving, long upTo, int chunkBytes) throws IOException {
@@ -127,7 +131,7 @@ class CheckpointTransferTest {
     @Test
     void aLargeFileIsSyncedAsItArrivesAndNotReadAgain(@TempDir Path other) throws IOException {
         Files.write(other.resolve("large"), new byte[17 << 20]);
-        CheckpointManifest manifest = CheckpointManifest.of(other, () -> {});
+        CheckpointManifest manifest = CheckpointManifest.of(other, SESSIONS, () -> {});
         source.close();
         source = new CheckpointSource(other, manifest, manifest.describe(METADATA), wasSent -> {});
         long size = source.description().sizeBytes();
@@ -153,11 +157,12 @@ class CheckpointTransferTest {
 
     @Test
     void aPathOutsideOfTheCheckpointIsRejected() throws IOException {
-        CheckpointManifest good = CheckpointManifest.of(sender, () -> {});
+        CheckpointManifest good = CheckpointManifest.of(sender, SESSIONS, () -> {});
         byte[] bytes = new String(good.bytes(), StandardCharsets.ISO_8859_1)
                 .replace("empty", "../up")
                 .getBytes(StandardCharsets.ISO_8859_1);
-        try (CheckpointReceiving receiving = receive(new CheckpointManifest(good.items(), bytes).describe(METADATA))) {
+        try (CheckpointReceiving receiving =
+                receive(new CheckpointManifest(good.items(), SESSIONS, bytes).describe(METADATA))) {
             receiving.store(bytes);
             assertThatThrownBy(() -> receiving.store(large)).hasMessageContaining("outside of its directory");
         }

@@ -8,6 +8,7 @@ import io.balsa.raft.network.FramesDecoder;
 import io.balsa.raft.network.HandshakeDecoder;
 import io.balsa.raft.network.PeerMessageDecoder;
 import io.balsa.raft.port.NewerDataException;
+import io.balsa.raft.sessions.GroupSessionsDecoder;
 import io.balsa.raft.storage.DurableMarkDecoder;
 import io.balsa.raft.storage.GroupRecordDecoder;
 import io.balsa.raft.storage.HardStateDecoder;
@@ -36,6 +37,7 @@ public enum Target {
     HARD_STATE,
     DURABLE_MARK,
     SNAPSHOT_FILE,
+    GROUP_SESSIONS,
     COMMAND,
     DEMAND,
     QUERY,
@@ -61,6 +63,7 @@ public enum Target {
             Map.entry(HARD_STATE, new HardStateDecoder()),
             Map.entry(DURABLE_MARK, new DurableMarkDecoder()),
             Map.entry(SNAPSHOT_FILE, new SnapshotFileDecoder()),
+            Map.entry(GROUP_SESSIONS, new GroupSessionsDecoder()),
             Map.entry(COMMAND, new CommandDecoder()),
             Map.entry(DEMAND, new DemandDecoder()),
             Map.entry(QUERY, new QueryDecoder()),

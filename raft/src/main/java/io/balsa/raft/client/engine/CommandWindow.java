@@ -228,7 +228,8 @@ public final class CommandWindow {
         return last - acknowledged();
     }
 
-    private boolean fits(Entrant command) {
+    /** Whether the limits allow a command to start now. */
+    boolean fits(Entrant command) {
         if (WindowCall.isUpkeep(command)) {
             return span() < limits.upkeep();
         }

@@ -267,6 +267,11 @@ public final class Dispatcher {
         abandonAll("a task of the client has failed with " + failure);
     }
 
+    /** Why calls fail; null while the client is open. */
+    String whyClosed() {
+        return whyClosed;
+    }
+
     Endpoints endpoints() {
         return endpoints;
     }

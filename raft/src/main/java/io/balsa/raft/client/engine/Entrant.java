@@ -9,6 +9,8 @@ public abstract class Entrant extends CallQueue.Entry {
     /** The predecessor of a command that has no place in the order. */
     public static final long UNORDERED = -1;
 
+    static final long NO_FIXED_TIMEOUT = -1;
+
     /** Which commands a command may overtake. */
     public enum Rank {
         /** None. It changes data that a lock may protect. */
@@ -30,7 +32,14 @@ public abstract class Entrant extends CallQueue.Entry {
         /** This copy was not executed, since its predecessor is missing. */
         OUT_OF_ORDER,
         /** This copy was not executed, since something is in its way for now. The commands behind it wait too. */
-        BLOCKED
+        BLOCKED,
+        /** This copy was not executed, and no later one will be: the session has expired. */
+        NO_SESSION
+    }
+
+    /** The time after which it fails however the commands before it progress; {@link #NO_FIXED_TIMEOUT} for the timeout of the window. */
+    protected long fixedTimeoutNanos() {
+        return NO_FIXED_TIMEOUT;
     }
 
     protected abstract Rank rank();

@@ -61,6 +61,11 @@ abstract class TimedCall {
         return sinceNanos;
     }
 
+    /** Whether progress restarts only the clock of the attempt. */
+    boolean hasFixedTimeout() {
+        return false;
+    }
+
     abstract boolean hasEnded();
 
     abstract boolean isInFlight();
@@ -127,10 +132,12 @@ abstract class TimedCall {
         }
         long progressNanos = progressNanos(startNanos);
         if (progressNanos - startNanos > 0) {
-            startNanos = progressNanos;
             attemptNanos += Math.max(0, progressNanos - attemptNanos);
-            transferNanos = 0;
-            extensionNanos = 0;
+            if (!hasFixedTimeout()) {
+                startNanos = progressNanos;
+                transferNanos = 0;
+                extensionNanos = 0;
+            }
         }
     }
 

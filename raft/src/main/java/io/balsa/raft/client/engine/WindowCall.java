@@ -45,7 +45,9 @@ final class WindowCall extends Call<ClientResponse.Applied> {
                 "the command",
                 entrant.bytes(),
                 entrant.sinceNanos,
-                window.timeoutNanos());
+                entrant.fixedTimeoutNanos() == Entrant.NO_FIXED_TIMEOUT
+                        ? window.timeoutNanos()
+                        : entrant.fixedTimeoutNanos());
         this.window = window;
         this.order = order;
         this.entrant = entrant;
@@ -74,6 +76,9 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         verdict = response instanceof ClientResponse.Applied applied ? entrant.judge(applied) : Entrant.Verdict.FINAL;
         if (verdict == Entrant.Verdict.FINAL) {
             return response;
+        }
+        if (verdict == Entrant.Verdict.NO_SESSION) {
+            return new ClientResponse.Invalid("the session has expired");
         }
         String reason = verdict == Entrant.Verdict.BLOCKED ? BLOCKED : OUT_OF_ORDER;
         if (wasUpkeep) {
@@ -112,6 +117,11 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     @Override
     long progressNanos(long sinceNanos) {
         return isOrdered ? order.progressNanos(this, sinceNanos) : sinceNanos;
+    }
+
+    @Override
+    boolean hasFixedTimeout() {
+        return entrant.fixedTimeoutNanos() != Entrant.NO_FIXED_TIMEOUT;
     }
 
     @Override

@@ -1,0 +1,131 @@
+package io.balsa.raft;
+
+import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.port.ClientIdentity;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.Responses;
+import io.balsa.raft.sessions.SessionCommand;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/** Serves the queries that clients send as bytes: those for a {@link Queryable}, and the question whether the group has sessions. Thread-safe. */
+final class GroupQueries<M> implements RaftService {
+    private static final byte[] EMPTY = new byte[0];
+
+    private final RaftService next;
+    private final FunctionReads<M> reads;
+    private final SessionSupport sessions;
+    private final boolean hasOwnQueries;
+    private final int maxQueryBytes;
+
+    /** @param hasOwnQueries whether the state is a {@link io.balsa.raft.port.StateMachine}, which the node asks itself */
+    GroupQueries(
+            RaftService next,
+            FunctionReads<M> reads,
+            SessionSupport sessions,
+            boolean hasOwnQueries,
+            int maxQueryBytes) {
+        this.next = next;
+        this.reads = reads;
+        this.sessions = sessions;
+        this.hasOwnQueries = hasOwnQueries;
+        this.maxQueryBytes = maxQueryBytes;
+    }
+
+    @Override
+    public CompletableFuture<RaftService> forClient(ClientIdentity client) {
+        return CompletableFuture.completedFuture(client.isMember() ? this : new ForOutsider());
+    }
+
+    /** For a client that has not shown the certificate of a member. */
+    private final class ForOutsider implements RaftService {
+        @Override
+        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+            return request instanceof ClientRequest.Propose
+                            || request instanceof ClientRequest.Read
+                            || request instanceof ClientRequest.Status
+                    ? GroupQueries.this.submit(request)
+                    : CompletableFuture.completedFuture(
+                            new ClientResponse.Denied(
+                                    "a client certificate permits only commands and queries; use one that is valid for servers, as those of the members are"));
+        }
+
+        @Override
+        public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
+            return next.submitAll(commands, responses);
+        }
+    }
+
+    @Override
+    public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
+        return next.submitAll(commands, responses);
+    }
+
+    @Override
+    public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+        if (!(request instanceof ClientRequest.Read read) || reads.isFunction(read.query())) {
+            return next.submit(request);
+        }
+        if (Arrays.equals(read.query(), SessionCommand.support())) {
+            // Without a hint, since the leader may be of an earlier version.
+            return serve(read, state -> EMPTY).thenApply(response -> {
+                if (response instanceof ClientResponse.Answer answer) {
+                    return sessions.response(answer.appliedIndex());
+                }
+                return response instanceof ClientResponse.NotLeader
+                        ? new ClientResponse.NotLeader(Optional.empty())
+                        : response;
+            });
+        }
+        return hasOwnQueries || read.query().length > maxQueryBytes
+                ? next.submit(request)
+                : serve(read, state -> ask(state, read.query()));
+    }
+
+    private static byte[] ask(Object state, byte[] query) {
+        if (!(state instanceof Queryable queryable)) {
+            throw new UnsupportedOperationException(
+                    state.getClass().getSimpleName() + " takes no queries of clients; let it implement Queryable");
+        }
+        try {
+            byte[] answer = queryable.query(query.clone());
+            // A copy, because later commands may change the state's own array while it is being sent.
+            return answer == null ? EMPTY : answer.clone();
+        } catch (Exception rejection) {
+            throw new CompletionException(rejection);
+        }
+    }
+
+    private CompletableFuture<ClientResponse> serve(ClientRequest.Read read, Function<M, byte[]> function) {
+        CompletableFuture<ClientResponse> ofNode = new CompletableFuture<>();
+        CompletableFuture<byte[]> result = reads.read(function, query -> next.submit(new ClientRequest.Read(
+                        read.consistency(), read.minIndex(), query, read.timeoutMillis(), read.trace()))
+                .thenAccept(response -> {
+                    ofNode.complete(response);
+                    if (!(response instanceof ClientResponse.Answer)) {
+                        throw new NotAppliedException("the node has not served the read");
+                    }
+                }));
+        return result.handle((bytes, failure) -> {
+            ClientResponse response = ofNode.getNow(new ClientResponse.Unavailable("the read failed: " + failure));
+            if (!(response instanceof ClientResponse.Answer answer)) {
+                return response;
+            }
+            Throwable cause = Futures.unwrap(failure);
+            if (cause instanceof NotAppliedException unserved) {
+                return new ClientResponse.Busy(unserved.getMessage());
+            }
+            return cause == null
+                    ? new ClientResponse.Answer(answer.appliedIndex(), bytes)
+                    : new ClientResponse.Invalid("the state rejected the query: " + cause);
+        });
+    }
+}

@@ -1,0 +1,59 @@
+package io.balsa.raft;
+
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.client.engine.GroupProposer;
+import io.balsa.raft.port.ReadConsistency;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The commands and reads of one member or client, and what it has seen by them. Thread-safe. */
+final class GroupSession {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
+
+    private final GroupProposer proposer;
+    private final RaftClient reads;
+    /** The highest index whose effect the application has seen. */
+    private final AtomicLong seenIndex = new AtomicLong();
+
+    /** @param member see {@link GroupProposer} */
+    GroupSession(RaftClient commands, RaftClient reads, Optional<String> member) {
+        this.proposer = new GroupProposer(commands, member, this::seen);
+        this.reads = reads;
+    }
+
+    CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
+        // A copy, because the application may change its own array.
+        return proposer.propose(command.clone(), Durations.toNanos(timeout));
+    }
+
+    CompletableFuture<byte[]> read(ReadConsistency consistency, byte[] query, Duration timeout) {
+        long minIndex = consistency == ReadConsistency.SESSION ? seenIndex.get() : 0;
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = reads.read(consistency, minIndex, query, timeout)
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        seen(answer.appliedIndex());
+                    }
+                    Futures.complete(result, failure == null ? answer.answer() : null, failure);
+                });
+        return result;
+    }
+
+    private void seen(long index) {
+        seenIndex.accumulateAndGet(index, Math::max);
+    }
+
+    /** Rejects later commands, and waits for the earlier ones. */
+    void drain(String reason, Duration timeout) {
+        if (!Uninterrupted.await(proposer.drain(reason), Durations.toNanos(timeout))) {
+            LOG.warn("{} with commands that have not completed within {} ms; they fail", reason, timeout.toMillis());
+        }
+    }
+}

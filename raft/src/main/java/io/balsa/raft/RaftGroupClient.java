@@ -1,0 +1,155 @@
+package io.balsa.raft;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.network.NettyRaftService;
+import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.Tls;
+import io.balsa.raft.port.GroupNames;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.tls.TlsOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * A client of a {@link RaftGroup}, or of one group of {@link RaftGroups}, in a process that is no member. It finds the leader, and fails over.
+ * Thread-safe.
+ *
+ * <p>Futures complete on the executor of the builder, and fail with the exceptions of {@link io.balsa.raft.client}.
+ */
+public final class RaftGroupClient implements AutoCloseable {
+    private final GroupSession session;
+    private final Duration requestTimeout;
+    private final OpenParts parts;
+
+    private RaftGroupClient(Builder builder, OpenParts parts) {
+        this.parts = parts;
+        this.requestTimeout = builder.requestTimeout;
+        Tls tls = Tls.open(builder.tls);
+        NetworkThreads threads = parts.keep("network threads", NetworkThreads.create("group-client", 1));
+        String group = builder.group.orElse(RaftGroup.Builder.ONLY_GROUP);
+        String clusterId = builder.clusterId.orElse(
+                builder.group.isPresent() ? RaftGroups.Builder.CLUSTER_ID : RaftGroup.Builder.CLUSTER_ID);
+        RaftClient client = parts.keep(
+                "connections",
+                RaftClient.builder()
+                        .name(group)
+                        .addresses(builder.addresses)
+                        .connector(member -> new NettyRaftService(
+                                HostAndPort.parse(member), clusterId, group, GroupCalls.LIMITS, tls, threads))
+                        .batchOn(threads.taskLoop()::execute)
+                        .executor(builder.executor)
+                        .build());
+        session = new GroupSession(client, client, Optional.empty());
+        parts.keep("commands", () -> session.drain("the client was closed", requestTimeout));
+    }
+
+    /**
+     * Starts to configure a client.
+     *
+     * @param addresses {@code host:port} of some members, as the members list them. They lead the client to the others
+     * @throws IllegalArgumentException if there is none, or one is malformed
+     */
+    public static Builder builder(String... addresses) {
+        return new Builder(List.of(addresses));
+    }
+
+    /** Proposes a command with the request timeout; see {@link #propose(byte[], Duration)}. */
+    public CompletableFuture<byte[]> propose(byte[] command) {
+        return propose(command, requestTimeout);
+    }
+
+    /**
+     * Proposes a command, with the guarantees of {@link RaftGroup#propose(byte[], Duration)}: the commands of this client take effect once and in
+     * the order of their calls, or not at all. It is not applied while a member runs a version of Balsa without that guarantee.
+     */
+    public CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
+        return session.propose(command, timeout);
+    }
+
+    /** Queries the latest state with the request timeout; see {@link #query(ReadConsistency, Duration, byte[])}. */
+    public CompletableFuture<byte[]> query(byte[] query) {
+        return query(ReadConsistency.LINEARIZABLE, requestTimeout, query);
+    }
+
+    /**
+     * Sends a query to a state that is {@link Queryable}, or a {@link io.balsa.raft.port.StateMachine}. It does not wait for commands in flight.
+     *
+     * @param consistency as for {@link RaftGroup#read(ReadConsistency, Duration, java.util.function.Function)}. Any member serves those that need no leader
+     * @return the state's response. It fails with a {@link io.balsa.raft.client.MalformedRequestException} if the state rejects the query
+     */
+    public CompletableFuture<byte[]> query(ReadConsistency consistency, Duration timeout, byte[] query) {
+        return session.read(Objects.requireNonNull(consistency, "consistency"), query.clone(), timeout);
+    }
+
+    /** Waits for the commands in flight, for at most the request timeout, and closes the connections. Closing twice does nothing. */
+    @Override
+    public void close() {
+        RaftGroup.closeUninterrupted(parts::close);
+    }
+
+    /** The settings of a client. */
+    public static final class Builder {
+        private final List<String> addresses;
+        private Optional<String> group = Optional.empty();
+        private Optional<String> clusterId = Optional.empty();
+        private Optional<TlsOptions> tls = Optional.empty();
+        private Duration requestTimeout = GroupDescription.REQUEST_TIMEOUT;
+        private Executor executor = ApplicationThreads.shared();
+
+        private Builder(List<String> addresses) {
+            if (addresses.isEmpty()) {
+                throw new IllegalArgumentException("a client needs the address of at least one member");
+            }
+            this.addresses = addresses.stream()
+                    .map(address -> HostAndPort.parse(address).toString())
+                    .toList();
+        }
+
+        /** The name of the group, if the members are {@link RaftGroups}. */
+        public Builder group(String name) {
+            GroupNames.check(name);
+            group = Optional.of(name);
+            return this;
+        }
+
+        /** The name of the cluster, if the members have set one. */
+        public Builder clusterId(String name) {
+            clusterId = Optional.of(name);
+            return this;
+        }
+
+        /** Connects by TLS. A client certificate works if the members have set {@code acceptClientCertificates()}. Default: plain text. */
+        public Builder tls(TlsOptions options) {
+            tls = Optional.of(options);
+            return this;
+        }
+
+        /** The timeout of calls that have none of their own. It includes the wait for a leader. Default: 10 s. */
+        public Builder requestTimeout(Duration timeout) {
+            requestTimeout = GroupDescription.checkedTimeout(timeout);
+            return this;
+        }
+
+        /** Completes the futures. Default: threads of Balsa, on which your code may block. */
+        public Builder executor(Executor newExecutor) {
+            executor = Objects.requireNonNull(newExecutor, "executor");
+            return this;
+        }
+
+        /**
+         * Creates the client. It connects when it is first used, so the group need not run yet.
+         *
+         * @throws io.balsa.raft.tls.TlsFileException if a file of the TLS options can't be used
+         */
+        public RaftGroupClient open() {
+            return OpenParts.create("the client of " + addresses, parts -> new RaftGroupClient(this, parts));
+        }
+    }
+}

@@ -453,6 +453,7 @@ public final class RaftGroup<M> implements AutoCloseable {
                     this, parts.identity(own.toString()), parts.threads(), parts.runner()::beforeSync, parts.all());
             GroupAssembly<M> assembly = new GroupAssembly<>(this, port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
+            port.clients().serveOnly(ONLY_GROUP);
             connections.serve(port.clients());
             GroupPeers peers = GroupPeers.over(connections, options, applicationVersion);
             connections.setMemberCommands(new GroupMemberCommands());

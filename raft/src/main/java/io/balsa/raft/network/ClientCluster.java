@@ -88,7 +88,7 @@ public final class ClientCluster {
     }
 
     /** For a connection that takes exactly this cluster, or each cluster that answers if the id is empty. */
-    static ClientCluster named(String clusterId) {
+    public static ClientCluster named(String clusterId) {
         return new ClientCluster(clusterId, List.of(), ServiceConnectionLimits.DEFAULT, Tls.NONE, null);
     }
 
@@ -131,6 +131,11 @@ public final class ClientCluster {
     /** Whether the client was given this address and no other. */
     boolean isOnlyAddress(HostAndPort address) {
         return given.equals(List.of(address));
+    }
+
+    /** Whether the client has no other address, or none of its addresses has ever led to a server. */
+    synchronized boolean hasMetNoServer() {
+        return isChosen() ? chosen == null : given.size() == 1;
     }
 
     /** Whether this object chooses the cluster. */

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * commands to the leader.
  *
  * <p>The limits of these clients do not reduce the number of servers that may connect. A client must name its group. This refuses the
- * clients of a coordination cluster, whose commands other state machines can't read.
+ * clients of a coordination cluster, whose commands other state machines can't read. Only an operator may name none, and then gets an
+ * application's only group, or the list of its groups.
  *
  * <p>All these clients count as members of the cluster, whose requests need no rights. With TLS, they have shown a certificate that is valid
  * for servers, as those of nodes are. Without TLS, a firewall must keep others from this port, where they could also pretend to be a node.
@@ -38,6 +39,9 @@ public final class GroupClients {
     private final Map<String, RaftService> services = new ConcurrentHashMap<>();
     private final String whyNoOthers;
     private final long idleTimeoutMillis;
+    /** Empty if the port serves any number of groups. */
+    private volatile String onlyGroup = "";
+
     /** Null if forwarded requests stay on the thread of this port. */
     private volatile NetworkThreads forForwarded;
 
@@ -72,7 +76,7 @@ public final class GroupClients {
         this.gate = new ClientGate(
                 self,
                 TlsPort.FOR_NODES,
-                hello -> service(hello.getGroup()),
+                this::serviceFor,
                 limits,
                 capacity,
                 ProtocolVersions.CURRENT,
@@ -89,13 +93,41 @@ public final class GroupClients {
         services.put(group, Objects.requireNonNull(service, "service"));
     }
 
+    /** Says that this port serves one group and no other, so that operators need not name it. Call it before the port listens. */
+    public void serveOnly(String group) {
+        onlyGroup = group;
+    }
+
     /** Stops serving a group. Its clients learn that their requests were certainly not applied. */
     public void end(String group) {
         services.remove(group);
     }
 
+    private RaftService serviceFor(Hello hello) {
+        String group = hello.getGroup().isEmpty() ? onlyGroup : hello.getGroup();
+        return group.isEmpty() ? GroupSummary.serviceOf(services) : service(group);
+    }
+
+    private HelloReply.Serves serves() {
+        if (!whyNoOthers.equals(GROUPS_ONLY)) {
+            return HelloReply.Serves.COORDINATION;
+        }
+        return onlyGroup.isEmpty() ? HelloReply.Serves.MANY_GROUPS : HelloReply.Serves.ONE_GROUP;
+    }
+
     CompletableFuture<HandshakeAcceptor.Decision> decide(Hello hello, Channel channel) {
-        if (hello.getGroup().isEmpty()) {
+        return admit(hello, channel)
+                .thenApply(made -> new HandshakeAcceptor.Decision(
+                        made.peer(),
+                        made.reply().toBuilder().setServes(serves()).build(),
+                        made.handler(),
+                        made.maxFrameBytes()));
+    }
+
+    private CompletableFuture<HandshakeAcceptor.Decision> admit(Hello hello, Channel channel) {
+        boolean needsNoGroup =
+                hello.getPurpose() == Hello.Purpose.OPERATOR && serves() != HelloReply.Serves.COORDINATION;
+        if (hello.getGroup().isEmpty() && !needsNoGroup) {
             return refuse(channel, HelloReply.Verdict.WRONG_KIND, whyNoOthers);
         }
         NetworkThreads threads = forForwarded;

@@ -105,6 +105,22 @@ public final class NettyRaftService implements RaftConnection {
     }
 
     /**
+     * Like the constructor before, for one group of a server.
+     *
+     * @param group empty for a coordination cluster, or for an operator who names no group
+     */
+    public NettyRaftService(
+            HostAndPort address,
+            ClientCluster cluster,
+            String group,
+            ServiceConnectionLimits limits,
+            Tls tls,
+            Optional<Credentials> credentials,
+            NetworkThreads threads) {
+        this(address, cluster, group, "", limits, ProtocolVersions.CURRENT, tls, credentials, threads, false);
+    }
+
+    /**
      * A connection to one group of a server, at the port that the server has for the other servers; see {@link GroupClients}. There may
      * be many groups, so the connection closes after a time without requests, and the next request opens it again. The threads are
      * shared, and this object does not close them.
@@ -237,6 +253,11 @@ public final class NettyRaftService implements RaftConnection {
     /** The cluster of the node that answered on the last connection; empty before the first. */
     public Optional<String> serverClusterId() {
         return way.dialer.server().map(Handshake.Welcome::clusterId);
+    }
+
+    /** What that node replicates; empty before the first connection. */
+    public Optional<ServerKind> serverKind() {
+        return way.dialer.server().map(welcome -> ServerKind.of(welcome.reply()));
     }
 
     /** {@code host:port} where that node accepts clients, as it says itself; empty if it does not say. */

@@ -204,6 +204,14 @@ final class ServerConnection implements LinkConnection {
 
         @Override
         public ChannelHandler onWelcome(ChannelHandlerContext context, Handshake.Welcome welcome) {
+            if (dialer.hello.getPurpose() == Hello.Purpose.OPERATOR
+                    && !dialer.hello.getGroup().isEmpty()
+                    && ServerKind.of(welcome.reply()) == ServerKind.COORDINATION) {
+                // A client port ignores the group, so a change that is meant for one would hit its cluster.
+                denied(address + " has no group '" + dialer.hello.getGroup()
+                        + "': it is a node of a coordination cluster, or runs an earlier version of Balsa");
+                return null;
+            }
             Optional<String> objection = dialer.cluster.objection(address, welcome);
             if (objection.isPresent()) {
                 onOtherCluster(objection.get());
@@ -226,6 +234,10 @@ final class ServerConnection implements LinkConnection {
         @Override
         public void onVerdict(HelloReply reply, String text) {
             if (reply.getVerdict() == HelloReply.Verdict.WRONG_KIND && isCurrent()) {
+                if (ServerKind.of(reply) != ServerKind.COORDINATION && dialer.cluster.hasMetNoServer()) {
+                    denied(address + ": " + text);
+                    return;
+                }
                 portForClients(reply).ifPresent(named -> {
                     channel = null;
                     connect(named);
@@ -240,6 +252,8 @@ final class ServerConnection implements LinkConnection {
             try {
                 return target.equals(address) && !reply.getClientAddress().isEmpty()
                         ? Optional.of(HostAndPort.parseReachable(reply.getClientAddress()))
+                                // A group's port names itself.
+                                .filter(named -> !named.equals(address))
                         : Optional.empty();
             } catch (IllegalArgumentException noAddress) {
                 return Optional.empty();

@@ -4,7 +4,8 @@ package io.balsa.raft.network;
 enum TlsPort {
     FOR_NODES(
             true,
-            "this port takes only TLS: add the section tls to the configuration of the node that connects, and start it again"),
+            "this port takes only TLS: add the section tls to the configuration of the node that connects, and start it again"
+                    + " (balsa: --tls-ca, --tls-cert and --tls-key)"),
     FOR_CLIENTS(
             false,
             "this port takes only TLS: give the client the certificate of the cluster's authority (balsa: --tls-authority)");

@@ -1,5 +1,8 @@
 package io.balsa.server.command;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import io.balsa.raft.network.ServerKind;
 import io.balsa.cap.CapClient;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
@@ -38,9 +41,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that name the cluster, and the connections to it. */
-public final class Cluster {
+public class Cluster {
     /** Long enough to survive a change of leader, and short enough that the cluster soon forgets a command that was killed. */
     private static final Duration SESSION_TTL = Duration.ofSeconds(15);
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     @Option(
             names = {"--cluster", "--endpoints"},
@@ -60,7 +65,43 @@ public final class Cluster {
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Timeout per request, including retries. Default: 5s.")
-    private Duration timeout = Duration.ofSeconds(5);
+    private Duration timeout;
+
+    /** Those of the operator's connections, which say what the nodes replicate. */
+    private final Map<HostAndPort, NettyRaftService> connected = new ConcurrentHashMap<>();
+
+    /** The group that the user has selected; empty for none. */
+    public String group() {
+        return "";
+    }
+
+    /** Whether a node that has answered so far runs groups of an application. */
+    public boolean isOfApplication() {
+        return hasMet(ServerKind.ONE_GROUP) || hasMet(ServerKind.MANY_GROUPS);
+    }
+
+    /** Whether a node that has answered so far runs many groups, of which the user has selected none. */
+    boolean lacksGroup() {
+        return group().isEmpty() && hasMet(ServerKind.MANY_GROUPS);
+    }
+
+    /** Fails if {@link #lacksGroup}. */
+    public void requireGroup() {
+        if (lacksGroup()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    addresses + " runs many groups: select one with --group; `balsa status` lists them");
+        }
+    }
+
+    private boolean hasMet(ServerKind kind) {
+        return connected.values().stream().anyMatch(node -> node.serverKind().equals(Optional.of(kind)));
+    }
+
+    /** Whether the user has set {@link #timeout}. */
+    public boolean hasOwnTimeout() {
+        return timeout != null;
+    }
 
     /** The addresses for clients, as the user gave them. */
     public List<HostAndPort> endpoints() {
@@ -83,23 +124,30 @@ public final class Cluster {
      * @param threads of the connections
      */
     public Function<HostAndPort, NettyRaftService> connector(ServiceConnectionLimits limits, NetworkThreads threads) {
-        Tls connections = Tls.open(tls.options());
-        Optional<Credentials> credentials = user.credentials();
-        ClientCluster one = ClientCluster.of("", resolve().nodes(), limits, connections, threads);
-        return address -> new NettyRaftService(
-                address, one, limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
+        return connector(limits, threads, connections -> ClientCluster.of("", resolve().nodes(), limits, connections, threads));
     }
 
     /** Like {@link #connector}, for questions to each node, whatever its cluster is. */
     Function<HostAndPort, NettyRaftService> connectorToAny(ServiceConnectionLimits limits, NetworkThreads threads) {
+        return connector(limits, threads, connections -> ClientCluster.named(""));
+    }
+
+    private Function<HostAndPort, NettyRaftService> connector(
+            ServiceConnectionLimits limits, NetworkThreads threads, Function<Tls, ClientCluster> choice) {
+        String group = group();
         Tls connections = Tls.open(tls.options());
         Optional<Credentials> credentials = user.credentials();
-        return address -> new NettyRaftService(
-                address, "", limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
+        ClientCluster cluster = choice.apply(connections);
+        return address -> {
+            NettyRaftService node = new NettyRaftService(
+                    address, cluster, group, limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
+            connected.put(address, node);
+            return node;
+        };
     }
 
     public Duration timeout() {
-        return positive("--timeout", timeout);
+        return timeout == null ? DEFAULT_TIMEOUT : positive("--timeout", timeout);
     }
 
     /**
@@ -224,6 +272,7 @@ public final class Cluster {
                 return request.apply(client).join();
             }
         } catch (CompletionException failure) {
+            requireGroup();
             if (failure.getCause() instanceof RequestException cause) {
                 throw cause;
             }

@@ -69,6 +69,9 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     /** For questions that the user did not ask, and that may stay without an answer. */
     static final Duration SHORT = Duration.ofSeconds(2);
 
+    /** The failure of a host of many groups, which is the only server that rejects a request for its status. */
+    static final String NO_GROUP = "no group is selected";
+
     private static final long PAUSE_MILLIS = 500;
 
     /** Asks the nodes given by --cluster, and the leader that they name. */
@@ -78,13 +81,15 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** The same with another timeout than the user's. */
     static ClusterStatus ask(Cluster cluster, Duration timeout) {
-        return connected(
+        ClusterStatus answered = connected(
                 cluster,
                 timeout,
                 nodes -> ask(cluster, nodes, view -> view.leader().map(LeaderHint::id).stream()
                         .filter(leader -> view.statuses().stream()
                                 .noneMatch(status -> status.id().equals(leader)))
                         .toList()));
+        cluster.requireGroup();
+        return answered;
     }
 
     /** Asks the nodes given by --cluster, and all members whose addresses they know. Waits for dead ones, too. */
@@ -103,7 +108,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             while (true) {
                 ClusterStatus view = ask(cluster, nodes, ClusterStatus::silent);
                 boolean isOver = endNanos - System.nanoTime() <= TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
-                if (isOver || isEnough.test(view)) {
+                if (isOver || isEnough.test(view) || cluster.lacksGroup()) {
                     return view;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
@@ -445,6 +450,8 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             return new Answer(address, Optional.empty(), cap, denied.reason(), true);
         } else if (response instanceof ClientResponse.Unavailable unavailable) {
             return Answer.failed(address, cap, unavailable.reason());
+        } else if (response instanceof ClientResponse.Invalid) {
+            return new Answer(address, Optional.empty(), cap, NO_GROUP, false);
         } else if (response instanceof ClientResponse.Unknown unknown) {
             return Answer.failed(address, cap, unknown.reason());
         }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
                     + "leader, lags by at most 10,000 entries, and has a complete copy of the eventually consistent maps. "
                     + "Exit codes: 0 healthy, 101 unhealthy, 98 no leader, 90 no node responds."
         })
-public final class HealthCommand extends ClusterCommand {
+public final class HealthCommand extends OperatorCommand {
     @Option(
             names = {"--survives", "--failure-tolerance"},
             paramLabel = "N",
@@ -43,6 +43,7 @@ public final class HealthCommand extends ClusterCommand {
         OptionalInt failures = survives == null ? OptionalInt.empty() : OptionalInt.of(survives);
         ClusterStatus view =
                 ClusterStatus.await(cluster, wait, now -> now.health().isHealthy(failures) || now.isDenied());
+        cluster.requireGroup();
         ClusterHealth health = view.health();
         output.print(health.json(failures), lines(health, failures));
         view.requireHealth(failures);

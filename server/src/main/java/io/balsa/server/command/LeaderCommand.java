@@ -32,7 +32,7 @@ public final class LeaderCommand {
                             paramLabel = "ID",
                             description = "The new leader. Default: the voter with the most up-to-date log.")
                     String target,
-            @Mixin Cluster cluster,
+            @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
         Optional<NodeId> to =
                 Optional.ofNullable(target).map(id -> CommandFailure.unlessWrong("--to: ", () -> NodeId.of(id)));

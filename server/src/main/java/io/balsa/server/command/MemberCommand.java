@@ -37,7 +37,7 @@ public final class MemberCommand {
             name = "list",
             aliases = "ls",
             description = "List the members and their replication progress as seen by the leader.")
-    static void list(@Mixin Cluster cluster, @Mixin Output output) {
+    static void list(@Mixin ClusterOrGroup cluster, @Mixin Output output) {
         ClusterStatus view = ClusterStatus.ask(cluster);
         view.requireAnyAnswer();
         NodeStatus status = view.best().orElseThrow();
@@ -48,33 +48,33 @@ public final class MemberCommand {
             name = "add",
             description = {
                 "Add a new node as a learner, which replicates the log but does not vote.",
-                "Start the node with cluster.join: true, before or after this command. For a node that has "
+                "Start the node with cluster.join: true, or join() in Java, before or after this command. For a node that has "
                         + "lost its data, use `member restore`."
             })
     static void add(
             @Parameters(paramLabel = "ID", description = "The new node's node.id.") String id,
             @Parameters(paramLabel = "ADDRESS", description = "Its peer address as HOST:PORT (not its client port).")
                     String address,
-            @Mixin Cluster cluster,
+            @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
         change(
                 cluster,
                 output,
                 () -> new MembershipChange.AddLearner(nodeId(id), reachable(address)),
-                id + " is a learner now; once it has caught up, `balsa member promote " + id + "` lets it vote; "
-                        + listIt(id));
+                () -> id + " is a learner now; once it has caught up, `balsa member promote " + id + selection(cluster)
+                        + "` lets it vote; " + listIt(cluster, id));
     }
 
     @Command(name = "promote", description = "Promote a learner to a voter. Waits up to --timeout for it to catch up.")
     static void promote(
             @Parameters(paramLabel = "ID", description = "The learner's node ID.") String id,
-            @Mixin Cluster cluster,
+            @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
         change(
                 cluster,
                 output,
                 () -> new MembershipChange.Promote(present(cluster, id, Configuration::learners)),
-                id + " votes now; " + listIt(id));
+                () -> id + " votes now; " + listIt(cluster, id));
     }
 
     @Command(
@@ -88,13 +88,14 @@ public final class MemberCommand {
             })
     static void remove(
             @Parameters(paramLabel = "ID", description = "Node ID.") String id,
-            @Mixin Cluster cluster,
+            @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
         change(
                 cluster,
                 output,
                 () -> new MembershipChange.Remove(present(cluster, id, Configuration::members)),
-                id + " is not a member any more, and may be stopped");
+                () -> id + " is not a member any more, and "
+ + (cluster.group().isEmpty() ? "may be stopped" : "may close the group"));
     }
 
     @Command(
@@ -104,7 +105,7 @@ public final class MemberCommand {
     static void replace(
             @Parameters(paramLabel = "OLD", description = "The voter to remove. Its data can never rejoin.") String old,
             @Parameters(paramLabel = "NEW", description = "The learner to promote.") String replacement,
-            @Mixin Cluster cluster,
+            @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
         change(
                 cluster,
@@ -112,7 +113,7 @@ public final class MemberCommand {
                 () -> new MembershipChange.Replace(
                         present(cluster, old, Configuration::voters),
                         present(cluster, replacement, Configuration::learners)),
-                replacement + " votes now in place of " + old);
+                () -> replacement + " votes now in place of " + old);
     }
 
     @Command(
@@ -126,18 +127,26 @@ public final class MemberCommand {
     static void update(
             @Parameters(paramLabel = "ID", description = "Node ID.") String id,
             @Parameters(paramLabel = "ADDRESS", description = "Its new peer address as HOST:PORT.") String address,
-            @Mixin Cluster cluster,
+            @Mixin ClusterOrGroup cluster,
             @Mixin Output output) {
         change(
                 cluster,
                 output,
                 () -> new MembershipChange.Move(nodeId(id), reachable(address)),
-                "the other nodes reach " + id + " at " + address + " now");
+                () -> "the other nodes reach " + id + " at " + address + " now");
     }
 
     /** A node that loses its disk relies on its list: if that names no other node, it could found a second cluster. */
-    private static String listIt(String id) {
+    private static String listIt(Cluster cluster, String id) {
+        if (cluster.isOfApplication()) {
+            return "add " + id + " to the other members' list too, before their next start";
+        }
         return "name " + id + " under `nodes` in the files of the other nodes too, which need no restart for that";
+    }
+
+    /** What a command line that the user may copy needs, to reach the same group. */
+    static String selection(Cluster cluster) {
+        return cluster.group().isEmpty() ? "" : " --group " + cluster.group();
     }
 
     private static String reachable(String address) {
@@ -148,10 +157,10 @@ public final class MemberCommand {
     }
 
     /** Changes the members, and prints a line when that is done. */
-    private static void change(Cluster cluster, Output output, Supplier<MembershipChange> wanted, String done) {
+    private static void change(Cluster cluster, Output output, Supplier<MembershipChange> wanted, Supplier<String> done) {
         MembershipChange change = CommandFailure.unlessWrong("", wanted);
         new Administration(cluster).perform((client, timeout) -> client.changeMembership(change, timeout));
-        output.print(Map.of("done", true), done);
+        output.print(Map.of("done", true), done.get());
     }
 
     /**

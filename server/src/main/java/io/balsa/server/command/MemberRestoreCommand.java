@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "The node's old data directory is rejected from then on, even if the disk is recovered. No "
                     + "acknowledged write is lost, because the other nodes have it."
         })
-final class MemberRestoreCommand extends ClusterCommand {
+final class MemberRestoreCommand extends OperatorCommand {
     /** A node that runs answers several times in this time. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
@@ -81,6 +81,7 @@ final class MemberRestoreCommand extends ClusterCommand {
             return done(
                     name,
                     "is a learner again, and gets all data from the others; `balsa member promote " + name
+                            + MemberCommand.selection(cluster)
                             + "` lets it vote");
         } else {
             // It was removed. An earlier run of this command may have added the learner already.

@@ -5,7 +5,7 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
 import io.balsa.server.TemporaryDirectory;
-import io.balsa.server.command.ClusterCommand;
+import io.balsa.server.command.OperatorCommand;
 import io.balsa.server.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "If FILE is -, the backup is buffered in the temporary directory and then written to standard"
                     + " output; messages go to standard error."
         })
-final class BackupSaveCommand extends ClusterCommand {
+final class BackupSaveCommand extends OperatorCommand {
     @Parameters(
             paramLabel = "FILE",
             description = "Backup file. It contains all values, so only its owner can read it.")

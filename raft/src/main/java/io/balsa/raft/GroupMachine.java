@@ -11,6 +11,7 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
+import io.balsa.raft.storage.FormerLog;
 import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
@@ -145,9 +146,18 @@ final class GroupMachine implements HostedMachine {
         listeners.membersApplied(members);
     }
 
-    /** The node takes an {@link IOException} for a corrupt snapshot. One of the application must not look like that. */
     @Override
     public void restore(InputStream input) throws IOException {
+        if (isOnDisk()) {
+            restoreState(input);
+        } else if (FormerLog.restore(input, this::restoreState, this::apply)) {
+            // Clients of the former generation may be ahead of their sessions, and must open new ones.
+            sessions.restore(InputStream.nullInputStream());
+        }
+    }
+
+    /** The node takes an {@link IOException} for a corrupt snapshot. One of the application must not look like that. */
+    private void restoreState(InputStream input) throws IOException {
         WatchedInput watched = new WatchedInput(disk.isPresent() ? input : sessions.restore(input));
         try {
             machine.restore(watched);

@@ -5,8 +5,7 @@ import io.balsa.raft.port.MemberCommands;
 import java.util.Optional;
 
 /**
- * Names the calls of {@link RaftGroup#changeMembers} in messages, because the tool {@code balsa} can't reach a group of
- * an application.
+ * Names the calls of {@link RaftGroup#changeMembers} in messages, which need neither the tool {@code balsa} nor a certificate for it.
  */
 final class GroupMemberCommands implements MemberCommands {
     @Override

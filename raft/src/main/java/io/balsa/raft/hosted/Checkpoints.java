@@ -12,6 +12,9 @@ public interface Checkpoints {
      */
     CompletableFuture<SnapshotStorage.Source> request();
 
+    /** Like {@link #request}, for a checkpoint with the entries up to an index, in the form that a client saves as a backup. */
+    CompletableFuture<SnapshotStorage.Source> requestBackup(long minIndex);
+
     /** Whether the snapshot that is being written checksums a checkpoint, which takes as long as reading the whole store. Never blocks. */
     boolean isChecksumming();
 }

@@ -74,13 +74,7 @@ public final class GroupClients {
         this.whyNoOthers = Objects.requireNonNull(whyNoOthers, "whyNoOthers");
         this.idleTimeoutMillis = limits.idleTimeoutMillis();
         this.gate = new ClientGate(
-                self,
-                TlsPort.FOR_NODES,
-                this::serviceFor,
-                limits,
-                capacity,
-                ProtocolVersions.CURRENT,
-                refusals);
+                self, TlsPort.FOR_NODES, this::serviceFor, limits, capacity, ProtocolVersions.CURRENT, refusals);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.proto.ClientRequestFrame;
 import io.balsa.raft.proto.ClientResponseFrame;
+import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -131,8 +131,7 @@ final class NodeMachinery {
                         slot,
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
-        admission =
-                new Admission(options, node.clock, driver::request, lease, applier, transfer.filter(any -> !isOnDisk));
+        admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
         MissingMembers missing =
                 new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
         readiness = new Readiness(node.id, node.clock, life, membership, missing::describe, admission::confirm);

@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -49,6 +51,9 @@ final class SnapshotParts {
     private final Queue<SnapshotPartRead> arrived = new ConcurrentLinkedQueue<>();
     private final Queue<SnapshotPartRead> waitForSnapshot = new ArrayDeque<>();
     private final Map<Long, Opened> open = new TreeMap<>();
+
+    /** The checkpoint of a state on disk that {@link #waitForSnapshot} waits for; null if none is requested. */
+    private CompletableFuture<SnapshotStorage.Source> requested;
 
     /** When {@link #waitForSnapshot} was looked at last. */
     private long lookedNanos;
@@ -103,6 +108,9 @@ final class SnapshotParts {
             for (int i = waitForSnapshot.size(); i > 0; i--) {
                 work += begin(waitForSnapshot.remove());
             }
+            if (waitForSnapshot.isEmpty()) {
+                withdrawRequest();
+            }
         }
         if (!arrived.isEmpty() && rateLimit.nanosUntilFree(clock.nanoTime()) <= 0) {
             SnapshotPartRead request = arrived.remove();
@@ -117,8 +125,9 @@ final class SnapshotParts {
     }
 
     private int begin(SnapshotPartRead request) {
-        Optional<SnapshotDescription> latest =
-                storage.latest().filter(there -> there.metadata().index() >= request.minIndex());
+        Optional<SnapshotDescription> latest = storage instanceof Checkpoints checkpoints
+                ? checkpointFor(request, checkpoints)
+                : storage.latest().filter(there -> there.metadata().index() >= request.minIndex());
         if (latest.isPresent()) {
             read(request, latest.get());
             return 1;
@@ -136,11 +145,48 @@ final class SnapshotParts {
         return 0;
     }
 
+    /** An open checkpoint that is new enough. If there is none, the next snapshot makes one. */
+    private Optional<SnapshotDescription> checkpointFor(SnapshotPartRead request, Checkpoints checkpoints) {
+        Optional<SnapshotDescription> usable = open.values().stream()
+                .map(opened -> opened.source.description())
+                .filter(checkpoint -> checkpoint.metadata().index() >= request.minIndex())
+                .findFirst();
+        if (usable.isPresent() || request.isAnswered()) {
+            return usable;
+        }
+        if (open.size() >= MAX_OPEN) {
+            answerTooMany(request);
+            return usable;
+        }
+        if (requested == null) {
+            requested = checkpoints.requestBackup(request.minIndex());
+        }
+        if (!requested.isDone()) {
+            return usable;
+        }
+        Opened made = new Opened(requested.join());
+        requested = null;
+        made.usedNanos = clock.nanoTime();
+        if (open.putIfAbsent(made.source.description().metadata().index(), made) != null) {
+            close(made);
+        }
+        return checkpointFor(request, checkpoints);
+    }
+
+    /** Otherwise each snapshot would try to make a checkpoint, and fail if the store can't. */
+    private void withdrawRequest() {
+        if (requested != null && !requested.cancel(false)) {
+            close(new Opened(requested.join()));
+        }
+        requested = null;
+    }
+
     private void goOn(SnapshotPartRead request) {
         long index = request.part().index();
         Optional<SnapshotDescription> wanted = Optional.ofNullable(open.get(index))
                 .map(opened -> opened.source.description())
-                .or(() -> storage.latest().filter(latest -> latest.metadata().index() == index));
+                .or(() -> storage.latest()
+                        .filter(latest -> latest.metadata().index() == index && !(storage instanceof Checkpoints)));
         if (wanted.isPresent()) {
             read(request, wanted.get());
         } else {
@@ -151,8 +197,7 @@ final class SnapshotParts {
     private void read(SnapshotPartRead request, SnapshotDescription snapshot) {
         long index = snapshot.metadata().index();
         if (!open.containsKey(index) && open.size() >= MAX_OPEN) {
-            request.answer(new ClientResponse.Unavailable("this node sends " + MAX_OPEN
-                    + " backups already, each of another snapshot; a retry can succeed when one has finished"));
+            answerTooMany(request);
             return;
         }
         if (request.part().offset() > snapshot.sizeBytes()) {
@@ -226,6 +271,11 @@ final class SnapshotParts {
         }
     }
 
+    private static void answerTooMany(SnapshotPartRead request) {
+        request.answer(new ClientResponse.Unavailable("this node sends " + MAX_OPEN
+                + " backups already, each of another snapshot; a retry can succeed when one has finished"));
+    }
+
     private static void answerGone(SnapshotPartRead request) {
         request.answer(new ClientResponse.Unavailable("this node no longer has the snapshot at index "
                 + request.part().index() + "; save the backup again"));
@@ -270,6 +320,7 @@ final class SnapshotParts {
 
     /** The unanswered requests are answered by their table. */
     void close() {
+        withdrawRequest();
         open.values().forEach(SnapshotParts::close);
         open.clear();
     }

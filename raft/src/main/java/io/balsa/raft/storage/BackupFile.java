@@ -53,8 +53,13 @@ public final class BackupFile {
      *
      * @param nodeId the node that sent the state
      * @param savedAt the time by the clock of the machine that saved it, for people
+     * @param group its name on a host of many groups; empty otherwise
      */
-    public record Origin(String clusterId, String nodeId, String savedAt) {
+    public record Origin(String clusterId, String nodeId, String savedAt, String group) {
+        public Origin(String clusterId, String nodeId, String savedAt) {
+            this(clusterId, nodeId, savedAt, "");
+        }
+
         private static Origin decode(byte[] bytes) {
             Map<String, String> values = new TreeMap<>();
             new String(bytes, StandardCharsets.UTF_8).lines().forEach(line -> {
@@ -66,11 +71,13 @@ public final class BackupFile {
             return new Origin(
                     values.getOrDefault("cluster", ""),
                     values.getOrDefault("node", ""),
-                    values.getOrDefault("saved", ""));
+                    values.getOrDefault("saved", ""),
+                    values.getOrDefault("group", ""));
         }
 
         private byte[] encode() {
-            return Map.of("cluster", clusterId, "node", nodeId, "saved", savedAt).entrySet().stream()
+            return Map.of("cluster", clusterId, "node", nodeId, "saved", savedAt, "group", group).entrySet().stream()
+                    .filter(value -> !value.getValue().isEmpty())
                     .map(value -> value.getKey() + "=" + value.getValue() + "\n")
                     .sorted()
                     .collect(Collectors.joining())

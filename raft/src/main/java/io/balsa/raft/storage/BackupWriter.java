@@ -4,6 +4,7 @@ import io.balsa.raft.port.DamagedRecordException;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,12 @@ public final class BackupWriter implements AutoCloseable {
         output = new BufferedOutputStream(content, BUFFER_BYTES);
     }
 
-    /** Takes the bytes of a snapshot as a server sends them; see {@link SnapshotFormat}. */
+    /** Writes all that a server sends: a snapshot, or the checkpoint of a state on disk. */
+    public void copy(InputStream sent) throws IOException, DamagedRecordException {
+        GroupBackup.copy(sent, output);
+    }
+
+    /** Takes the bytes of a snapshot; see {@link SnapshotFormat}. */
     public OutputStream snapshot() {
         return output;
     }

@@ -3,18 +3,21 @@ package io.balsa.raft.storage;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.SnapshotDamagedException;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.Flushable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -133,6 +136,30 @@ record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
 
     /** Reads the manifest of a checkpoint that was announced. */
     static CheckpointManifest decode(byte[] bytes, SnapshotDescription announced) throws IOException {
+        CheckpointManifest manifest = decode(bytes);
+        if (!manifest.describe(announced.metadata()).equals(announced)) {
+            throw new IOException("the manifest of a checkpoint does not match its checksum");
+        }
+        return manifest;
+    }
+
+    /** Whether a stream is at the start of a checkpoint. Consumes nothing. */
+    static boolean beginsAt(BufferedInputStream stream) throws IOException {
+        return FormerLog.startsWith(
+                stream, ByteBuffer.allocate(Integer.BYTES).putInt(MAGIC).array());
+    }
+
+    /** Reads the manifest at the start of a checkpoint, and nothing after it. */
+    static CheckpointManifest read(InputStream checkpoint) throws IOException {
+        DataInputStream input = new DataInputStream(checkpoint);
+        byte[] bytes = new byte[START_BYTES];
+        input.readFully(bytes);
+        bytes = Arrays.copyOf(bytes, lengthOf(bytes));
+        input.readFully(bytes, START_BYTES, bytes.length - START_BYTES);
+        return decode(bytes);
+    }
+
+    private static CheckpointManifest decode(byte[] bytes) throws IOException {
         DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes));
         input.skipNBytes(START_BYTES);
         List<Item> items = new ArrayList<>();
@@ -143,11 +170,7 @@ record CheckpointManifest(List<Item> items, byte[] sessions, byte[] bytes) {
             }
             items.add(item);
         }
-        CheckpointManifest manifest = new CheckpointManifest(items, input.readAllBytes(), bytes);
-        if (!manifest.describe(announced.metadata()).equals(announced)) {
-            throw new IOException("the manifest of a checkpoint does not match its checksum");
-        }
-        return manifest;
+        return new CheckpointManifest(items, input.readAllBytes(), bytes);
     }
 
     /** The checksum covers the files too, since the manifest has theirs. */

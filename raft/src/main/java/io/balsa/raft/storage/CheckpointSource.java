@@ -20,7 +20,13 @@ import java.util.zip.CRC32C;
  */
 final class CheckpointSource implements SnapshotStorage.Source {
     private final Path directory;
-    private final CheckpointManifest manifest;
+
+    /** What comes before the files. */
+    private final byte[] head;
+
+    /** Backups share a source and read at different offsets, which would checksum each file many times. Their clients verify the files. */
+    private final boolean isBackup;
+
     private final SnapshotDescription description;
     private final Consumer<Boolean> onClose;
 
@@ -37,11 +43,27 @@ final class CheckpointSource implements SnapshotStorage.Source {
     /** @param onClose is told whether the last byte was read */
     CheckpointSource(
             Path directory, CheckpointManifest manifest, SnapshotDescription description, Consumer<Boolean> onClose) {
+        this(directory, manifest, description, false, onClose);
+    }
+
+    /** @param isBackup whether to send the checkpoint as {@link GroupBackup} describes */
+    CheckpointSource(
+            Path directory,
+            CheckpointManifest manifest,
+            SnapshotDescription description,
+            boolean isBackup,
+            Consumer<Boolean> onClose) {
+        byte[] prefix = isBackup ? GroupBackup.prefix(description.metadata()) : new byte[0];
         this.directory = directory;
-        this.manifest = manifest;
-        this.description = description;
+        this.head = ByteBuffer.allocate(prefix.length + manifest.bytes().length)
+                .put(prefix)
+                .put(manifest.bytes())
+                .array();
+        this.isBackup = isBackup;
+        this.description = new SnapshotDescription(
+                description.metadata(), prefix.length + description.sizeBytes(), description.checksum());
         this.onClose = onClose;
-        long offset = manifest.bytes().length;
+        long offset = head.length;
         for (CheckpointManifest.Item item : manifest.items()) {
             if (item.size() > 0) {
                 files.put(offset, item);
@@ -59,9 +81,9 @@ final class CheckpointSource implements SnapshotStorage.Source {
     public byte[] read(long offset, int maxBytes) throws IOException {
         byte[] chunk = new byte[(int) Math.min(maxBytes, description.sizeBytes() - offset)];
         int filled = 0;
-        if (offset < manifest.bytes().length) {
-            filled = (int) Math.min(chunk.length, manifest.bytes().length - offset);
-            System.arraycopy(manifest.bytes(), (int) offset, chunk, 0, filled);
+        if (offset < head.length) {
+            filled = (int) Math.min(chunk.length, head.length - offset);
+            System.arraycopy(head, (int) offset, chunk, 0, filled);
         }
         while (filled < chunk.length) {
             filled += readFile(offset + filled, chunk, filled);
@@ -81,6 +103,9 @@ final class CheckpointSource implements SnapshotStorage.Source {
         }
         int length = (int) Math.min(chunk.length - from, item.size() - position);
         CheckpointManifest.readFully(open, ByteBuffer.wrap(chunk, from, length), position);
+        if (isBackup) {
+            return length;
+        }
         if (position == checkedBytes) {
             checksum.update(chunk, from, length);
         } else if (position + length > checkedBytes) {

@@ -29,8 +29,14 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private volatile boolean isChecksumming;
 
     // Guarded by this.
-    private final List<CompletableFuture<Source>> requests = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
     private final List<Checkpoint> checkpoints = new ArrayList<>();
+
+    private record Request(long minIndex, boolean isBackup, CompletableFuture<Source> source) {
+        boolean accepts(Checkpoint checkpoint) {
+            return checkpoint.description.metadata().index() >= minIndex;
+        }
+    }
 
     /** A checkpoint stays after a failed transfer, so that the next one can resume, until a newer snapshot makes it obsolete. */
     private static final class Checkpoint {
@@ -58,13 +64,21 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     }
 
     @Override
-    public synchronized CompletableFuture<Source> request() {
-        CompletableFuture<Source> request = new CompletableFuture<>();
+    public CompletableFuture<Source> request() {
+        return request(new Request(0, false, new CompletableFuture<>()));
+    }
+
+    @Override
+    public CompletableFuture<Source> requestBackup(long minIndex) {
+        return request(new Request(minIndex, true, new CompletableFuture<>()));
+    }
+
+    private synchronized CompletableFuture<Source> request(Request request) {
         checkpoints.stream()
-                .filter(this::isCurrent)
+                .filter(checkpoint -> isCurrent(checkpoint) && request.accepts(checkpoint))
                 .findFirst()
-                .ifPresentOrElse(checkpoint -> request.complete(read(checkpoint)), () -> requests.add(request));
-        return request;
+                .ifPresentOrElse(checkpoint -> serve(request, checkpoint), () -> requests.add(request));
+        return request.source();
     }
 
     private boolean isCurrent(Checkpoint checkpoint) {
@@ -73,9 +87,9 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                         >= latest().map(marker -> marker.metadata().index()).orElse(0L);
     }
 
-    /** Whether a follower waits for a checkpoint. */
+    /** Whether a follower or a backup waits for a checkpoint. */
     synchronized boolean isRequested() {
-        requests.removeIf(CompletableFuture::isDone);
+        requests.removeIf(request -> request.source().isDone());
         return !requests.isEmpty();
     }
 
@@ -101,19 +115,25 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private synchronized void add(Path files, CheckpointManifest manifest) {
         Checkpoint checkpoint = new Checkpoint(files, manifest, writing);
         checkpoints.add(checkpoint);
-        for (CompletableFuture<Source> request : requests) {
-            Source source = read(checkpoint);
-            if (!request.complete(source)) {
-                source.close();
+        for (Request request : requests) {
+            if (request.accepts(checkpoint)) {
+                serve(request, checkpoint);
             }
         }
-        requests.clear();
+        requests.removeIf(request -> request.source().isDone());
     }
 
-    private Source read(Checkpoint checkpoint) {
+    private void serve(Request request, Checkpoint checkpoint) {
         checkpoint.readers++;
-        return new CheckpointSource(
-                checkpoint.files, checkpoint.manifest, checkpoint.description, wasSent -> closed(checkpoint, wasSent));
+        Source source = new CheckpointSource(
+                checkpoint.files,
+                checkpoint.manifest,
+                checkpoint.description,
+                request.isBackup(),
+                wasSent -> closed(checkpoint, wasSent));
+        if (!request.source().complete(source)) {
+            source.close();
+        }
     }
 
     private synchronized void closed(Checkpoint checkpoint, boolean wasSent) {

@@ -83,6 +83,30 @@ public final class DirectoryOfNewCluster {
             EncryptionKeys keys,
             State state,
             Map<NodeId, byte[]> storeIds) {
+        create(directory, clusterId, nodeId, metadata, keys, state, storeIds, true);
+    }
+
+    /** Like {@link #create}, for the only member of a group on a host of many. Its first start begins its part of the shared log. */
+    public static void createOnHost(
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            SnapshotMetadata metadata,
+            EncryptionKeys keys,
+            State state) {
+        byte[] storeId = DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES);
+        create(directory, clusterId, nodeId, metadata, keys, state, Map.of(nodeId, storeId), false);
+    }
+
+    private static void create(
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            SnapshotMetadata metadata,
+            EncryptionKeys keys,
+            State state,
+            Map<NodeId, byte[]> storeIds,
+            boolean hasOwnLog) {
         requireEmpty(directory);
         try {
             DurableFiles.createDirectories(directory);
@@ -91,7 +115,10 @@ public final class DirectoryOfNewCluster {
                     FileHardStateStorage.open(directory.resolve(DataDirectory.HARD_STATE))) {
                 hardState.save(new HardState(metadata.term(), Optional.empty()));
             }
-            createLog(directory.resolve(DataDirectory.LOG), metadata.index() + 1);
+            SegmentedLogStorage.create(directory.resolve(DataDirectory.LOG));
+            if (hasOwnLog) {
+                beginLog(directory.resolve(DataDirectory.LOG), metadata.index() + 1);
+            }
             try (FileSnapshotStorage snapshots = FileSnapshotStorage.open(
                             directory.resolve(DataDirectory.SNAPSHOTS),
                             Syncer.DISK,
@@ -101,6 +128,7 @@ public final class DirectoryOfNewCluster {
                 state.writeTo(writing.output());
                 writing.publish();
             }
+            DurableFiles.forceDirectory(directory);
             KnownPeers known = KnownPeers.open(directory.resolve(DataDirectory.KNOWN_PEERS));
             storeIds.forEach((peer, storeId) -> {
                 if (!peer.equals(nodeId)) {
@@ -126,8 +154,7 @@ public final class DirectoryOfNewCluster {
     }
 
     /** The log begins after the state. So a node that can't read the state refuses to start, and never begins with an empty one. */
-    private static void createLog(Path directory, long firstIndex) {
-        SegmentedLogStorage.create(directory);
+    private static void beginLog(Path directory, long firstIndex) {
         try (SegmentedLogStorage log =
                 LogKinds.open(LogStorageKind.SEGMENT, directory, LogOptions.DEFAULT, Syncer.DISK)) {
             log.reset(firstIndex);

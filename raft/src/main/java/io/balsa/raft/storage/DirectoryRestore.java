@@ -85,7 +85,7 @@ final class DirectoryRestore {
         }
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         if (Files.isDirectory(from)) {
             PrivateFiles.createDirectories(to);
             try (Stream<Path> files = Files.list(from)) {

@@ -58,6 +58,9 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     private CheckpointStorage snapshots;
     private boolean isConcurrent;
 
+    /** The group that has written the store, until a restored group has taken a snapshot of its own. */
+    private Optional<String> formerGroup = Optional.empty();
+
     /** Null while it is closed. */
     private volatile S store;
 
@@ -123,8 +126,13 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             throw DurableFiles.writeFailure("prepare", directory.store(), e);
         }
         try {
+            formerGroup = FormerLog.storeOwner(markers);
             openStore();
             isConcurrent = store.isConcurrent();
+            if (formerGroup.isPresent()
+                    && position.index() < marked.orElseThrow().index()) {
+                beginGeneration(markers);
+            }
             verifyPosition(log, marked);
             marked.filter(snapshot -> snapshot.index() > position.index())
                     .ifPresent(snapshot -> replayUpTo(snapshot, log));
@@ -141,9 +149,21 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     private void openStore() {
         store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
-        position = StorePosition.decode(call("return its position", store::position), group)
+        byte[] stored = call("return its position", store::position);
+        position = StorePosition.decode(stored, group)
+                .or(() -> formerGroup.flatMap(former -> StorePosition.decode(stored, former)))
                 .orElseThrow(() ->
                         unusable("belongs to another group, or position() does not return what apply() was given"));
+    }
+
+    /** Gives a restored store the position at which the new log begins. */
+    private void beginGeneration(SnapshotStorage markers) {
+        if (!FormerLog.replay(markers, position.index(), this::restore, this::applyAll)) {
+            throw new StorageException("the restored store in " + directory.store() + " is at entry " + position.index()
+                    + ", from which the restored log does not continue; restore it again, or from other data");
+        }
+        sync();
+        appliedIndex = 0;
     }
 
     private void verifyPosition(LogStorage log, Optional<SnapshotMetadata> marked) {
@@ -352,7 +372,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
     }
 
-    /** Gets a marker: at the start, when the store is at it or beyond, or that of a received checkpoint. */
+    /** Gets a marker: at the start, when the store is at it or beyond, or that of a received checkpoint. A {@link FormerLog} has no sessions. */
     @Override
     public void restore(InputStream input) throws IOException {
         input.skipNBytes(CheckpointStorage.MARKER.length);

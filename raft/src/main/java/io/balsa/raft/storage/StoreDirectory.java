@@ -117,6 +117,13 @@ public final class StoreDirectory {
         deleteQuietly(replaced);
     }
 
+    /** Copies the closed store, or the received checkpoint that the next start would install in its place. */
+    void copyTo(StoreDirectory target, long snapshotIndex) throws IOException {
+        PrivateFiles.createDirectories(target.root);
+        DirectoryRestore.copy(hasReceived(snapshotIndex) ? received(snapshotIndex) : store(), target.store());
+        syncer.forceDirectory(target.root);
+    }
+
     /** Deletes the received checkpoints up to an index at which the store is durable. */
     synchronized void deleteReceivedUpTo(long index) {
         try {

@@ -1,8 +1,5 @@
 package io.balsa.server.command;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import io.balsa.raft.network.ServerKind;
 import io.balsa.cap.CapClient;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
@@ -15,6 +12,7 @@ import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.ConnectFailure;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.ServerKind;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.port.Credentials;
@@ -28,10 +26,12 @@ import io.balsa.statemachine.session.StateClient;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -124,7 +124,8 @@ public class Cluster {
      * @param threads of the connections
      */
     public Function<HostAndPort, NettyRaftService> connector(ServiceConnectionLimits limits, NetworkThreads threads) {
-        return connector(limits, threads, connections -> ClientCluster.of("", resolve().nodes(), limits, connections, threads));
+        return connector(
+                limits, threads, connections -> ClientCluster.of("", resolve().nodes(), limits, connections, threads));
     }
 
     /** Like {@link #connector}, for questions to each node, whatever its cluster is. */
@@ -140,7 +141,13 @@ public class Cluster {
         ClientCluster cluster = choice.apply(connections);
         return address -> {
             NettyRaftService node = new NettyRaftService(
-                    address, cluster, group, limits.withPurpose(ClientPurpose.OPERATOR), connections, credentials, threads);
+                    address,
+                    cluster,
+                    group,
+                    limits.withPurpose(ClientPurpose.OPERATOR),
+                    connections,
+                    credentials,
+                    threads);
             connected.put(address, node);
             return node;
         };

@@ -85,7 +85,9 @@ final class GroupTable {
         lines.addAll(problems);
         output.print(
                 new JsonObject()
-                        .with("groups", groups.values().stream().map(GroupTable::json).toList())
+                        .with(
+                                "groups",
+                                groups.values().stream().map(GroupTable::json).toList())
                         .with("problems", problems),
                 lines);
         long leaderless = groups.values().stream()
@@ -98,7 +100,8 @@ final class GroupTable {
                             + " groups; `balsa status --group NAME` shows the members of one");
         }
         if (!problems.isEmpty()) {
-            throw new CommandFailure(ExitCode.UNHEALTHY, "each group has a leader, but not every host or replica works");
+            throw new CommandFailure(
+                    ExitCode.UNHEALTHY, "each group has a leader, but not every host or replica works");
         }
     }
 

@@ -95,7 +95,7 @@ public final class MemberCommand {
                 output,
                 () -> new MembershipChange.Remove(present(cluster, id, Configuration::members)),
                 () -> id + " is not a member any more, and "
- + (cluster.group().isEmpty() ? "may be stopped" : "may close the group"));
+                        + (cluster.group().isEmpty() ? "may be stopped" : "may close the group"));
     }
 
     @Command(
@@ -157,7 +157,8 @@ public final class MemberCommand {
     }
 
     /** Changes the members, and prints a line when that is done. */
-    private static void change(Cluster cluster, Output output, Supplier<MembershipChange> wanted, Supplier<String> done) {
+    private static void change(
+            Cluster cluster, Output output, Supplier<MembershipChange> wanted, Supplier<String> done) {
         MembershipChange change = CommandFailure.unlessWrong("", wanted);
         new Administration(cluster).perform((client, timeout) -> client.changeMembership(change, timeout));
         output.print(Map.of("done", true), done.get());

@@ -2,6 +2,7 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
@@ -15,16 +16,21 @@ import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.BackupWriter;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.server.CommandFailure;
+import io.balsa.server.DurationFormat;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Cluster;
 import io.balsa.server.command.NodeAddresses;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,7 +49,7 @@ final class BackupDownload {
     }
 
     /** A node sent no whole snapshot. */
-    private static final class NotSentException extends Exception {
+    private static final class NotSentException extends IOException {
         private static final long serialVersionUID = 1L;
 
         NotSentException(String reason) {
@@ -63,8 +69,9 @@ final class BackupDownload {
             for (HostAndPort address : Stream.concat(named.nodes().stream(), named.alternatives().stream())
                     .toList()) {
                 try (NettyRaftService node = connector.apply(address)) {
-                    return save(node, file, keys);
+                    return save(bounded(node), cluster.group(), file, keys);
                 } catch (NotSentException e) {
+                    cluster.requireGroup();
                     reasons.add(
                             e.getMessage().startsWith(address.toString())
                                     ? e.getMessage()
@@ -75,30 +82,85 @@ final class BackupDownload {
         throw new CommandFailure(ExitCode.NOT_APPLIED, "no node has sent a backup: " + String.join("; ", reasons));
     }
 
-    static BackupFile save(RaftService node, Path file, EncryptionKeys keys) throws IOException, NotSentException {
+    /**
+     * Applies the user's timeout. A coordination node may take longer for a chunk, as scripts expect, and so may a group unless the user has set
+     * one: the first chunk waits for a snapshot of the whole state.
+     */
+    private RaftService bounded(NettyRaftService node) {
+        Duration timeout = cluster.timeout();
+        return request -> {
+            CompletableFuture<ClientResponse> response = node.submit(request);
+            if (request instanceof ClientRequest.Status || (cluster.isOfApplication() && cluster.hasOwnTimeout())) {
+                String what = request.equals(ClientRequest.SnapshotPart.FIRST)
+                        ? "no snapshot within %s (--timeout): the group has no leader, or its state needs longer"
+                        : "no answer within %s (--timeout)";
+                CompletableFuture<ClientResponse> limited = response.copy();
+                Runnable cancel = ApplicationThreads.schedule(
+                        timeout,
+                        () -> limited.complete(
+                                new ClientResponse.Unavailable(what.replace("%s", DurationFormat.format(timeout)))));
+                // The timer would keep each chunk in memory.
+                return limited.whenComplete((answer, failure) -> cancel.run());
+            }
+            return response;
+        };
+    }
+
+    /** @param group empty unless the node is a host of many groups */
+    static BackupFile save(RaftService node, String group, Path file, EncryptionKeys keys) throws IOException {
         NodeStatus status = status(node);
-        ClientResponse.SnapshotPart part =
+        ClientResponse.SnapshotPart first =
                 partOf(node.submit(ClientRequest.SnapshotPart.FIRST).join());
         BackupFile.Origin origin = new BackupFile.Origin(
                 status.clusterId(),
                 status.id().name(),
-                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                group);
         try (BackupWriter writer = new BackupWriter(file, origin, keys)) {
-            long size = part.sizeBytes();
-            long offset = part.data().length;
-            writer.snapshot().write(part.data());
-            ChunkWindow chunks = new ChunkWindow(node, part);
-            while (offset < size) {
-                part = partOf(chunks.next());
-                if (part.data().length == 0 || part.sizeBytes() != size) {
-                    throw new NotSentException("the snapshot changed while it was sent");
-                }
-                offset += part.data().length;
-                writer.snapshot().write(part.data());
-            }
+            writer.copy(new Chunks(node, first));
             return writer.publish();
         } catch (DamagedRecordException damage) {
             throw new NotSentException("what it sent is damaged: " + damage.getMessage());
+        }
+    }
+
+    /** The bytes that a node sends. */
+    private static final class Chunks extends InputStream {
+        private final ChunkWindow window;
+        private final long sizeBytes;
+        private ByteArrayInputStream chunk;
+        private long offset;
+
+        Chunks(RaftService node, ClientResponse.SnapshotPart first) {
+            window = new ChunkWindow(node, first);
+            sizeBytes = first.sizeBytes();
+            take(first);
+        }
+
+        private void take(ClientResponse.SnapshotPart part) {
+            chunk = new ByteArrayInputStream(part.data());
+            offset += part.data().length;
+        }
+
+        private InputStream current() throws NotSentException {
+            if (chunk.available() == 0 && offset < sizeBytes) {
+                ClientResponse.SnapshotPart part = partOf(window.next());
+                if (part.data().length == 0 || part.sizeBytes() != sizeBytes) {
+                    throw new NotSentException("the snapshot changed while it was sent");
+                }
+                take(part);
+            }
+            return chunk;
+        }
+
+        @Override
+        public int read() throws IOException {
+            return current().read();
+        }
+
+        @Override
+        public int read(byte[] target, int from, int length) throws IOException {
+            return current().read(target, from, length);
         }
     }
 

@@ -1,16 +1,21 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.BackupFile;
+import io.balsa.raft.storage.GroupBackup;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;
 import io.balsa.server.json.JsonObject;
 import io.balsa.statemachine.FormerState;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +44,9 @@ final class BackupInspectCommand implements Callable<Integer> {
     }
 
     private int inspect(BackupFile backup) {
+        if (!isOfBalsa(backup, file)) {
+            return inspectGroup(backup);
+        }
         FormerState.Content content = contentOf(backup, file);
         Map<String, Object> json = json(backup);
         json.put("keys", content.keys());
@@ -49,6 +57,35 @@ final class BackupInspectCommand implements Callable<Integer> {
         json.put("barriers", content.barriers());
         output.print(json, lines(backup, content));
         return ExitCode.OK.code();
+    }
+
+    private int inspectGroup(BackupFile backup) {
+        OptionalLong files;
+        try {
+            files = new GroupBackup(backup).countFiles();
+        } catch (IOException e) {
+            throw unusable(file, e);
+        }
+        Map<String, Object> json = json(backup);
+        json.put("state", files.isPresent() ? "disk" : "memory");
+        files.ifPresent(count -> json.put("files", count));
+        String kind = files.isPresent() ? "on disk, in " + files.getAsLong() + " files" : "in memory";
+        output.print(json, table(backup, List.of(List.of("state", "an application's, " + kind))));
+        return ExitCode.OK.code();
+    }
+
+    /** Whether a backup has the state of a coordination cluster, and not that of an application. */
+    static boolean isOfBalsa(BackupFile backup, Path file) {
+        try (BufferedInputStream state = new BufferedInputStream(backup.state())) {
+            return FormerState.isOfBalsa(state);
+        } catch (IOException e) {
+            throw unusable(file, e);
+        }
+    }
+
+    /** The words that go before a cluster's name in a message. */
+    static String ofGroup(String group) {
+        return group.isEmpty() ? "" : "group '" + group + "' of ";
     }
 
     static CommandFailure unusable(Object file, Exception e) {
@@ -66,6 +103,10 @@ final class BackupInspectCommand implements Callable<Integer> {
     static Map<String, Object> json(BackupFile backup) {
         return new JsonObject()
                 .with("cluster", backup.origin().clusterId())
+                .withIf(
+                        !backup.origin().group().isEmpty(),
+                        "group",
+                        backup.origin().group())
                 .with("node", backup.origin().nodeId())
                 .with("savedAt", backup.origin().savedAt())
                 .with("index", backup.metadata().index())
@@ -73,23 +114,30 @@ final class BackupInspectCommand implements Callable<Integer> {
                 .with("members", backup.metadata().configuration().toString());
     }
 
+    private static List<String> table(BackupFile backup, List<List<String>> content) {
+        BackupFile.Origin origin = backup.origin();
+        SnapshotMetadata last = backup.metadata();
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("cluster", origin.clusterId()));
+        if (!origin.group().isEmpty()) {
+            rows.add(List.of("group", origin.group()));
+        }
+        rows.add(List.of("saved", origin.savedAt() + " from node " + origin.nodeId()));
+        rows.add(List.of("entry", last.index() + " of term " + last.term()));
+        rows.add(List.of("members", last.configuration().toString()));
+        rows.addAll(content);
+        return Output.table(rows);
+    }
+
     private static List<String> lines(BackupFile backup, FormerState.Content content) {
-        return Output.table(List.of(
-                List.of("cluster", backup.origin().clusterId()),
+        return table(
+                backup,
                 List.of(
-                        "saved",
-                        backup.origin().savedAt() + " from node "
-                                + backup.origin().nodeId()),
-                List.of(
-                        "entry",
-                        backup.metadata().index() + " of term "
-                                + backup.metadata().term()),
-                List.of("members", backup.metadata().configuration().toString()),
-                List.of("keys", Long.toString(content.keys())),
-                List.of("counters", Long.toString(content.counters())),
-                List.of("sessions", content.sessions() + " (not restored, nor what belongs to them)"),
-                List.of("locks", Long.toString(content.locks())),
-                List.of("services", Long.toString(content.services())),
-                List.of("barriers", Long.toString(content.barriers()))));
+                        List.of("keys", Long.toString(content.keys())),
+                        List.of("counters", Long.toString(content.counters())),
+                        List.of("sessions", content.sessions() + " (not restored, nor what belongs to them)"),
+                        List.of("locks", Long.toString(content.locks())),
+                        List.of("services", Long.toString(content.services())),
+                        List.of("barriers", Long.toString(content.barriers()))));
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.storage.BackupFile;
+import io.balsa.raft.storage.GroupBackup;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;
 import java.nio.file.Path;
@@ -17,7 +18,8 @@ import picocli.CommandLine.Parameters;
             "Restore a backup as the first node of a new cluster. The other nodes join afterwards.",
             "Keys and counters are restored. Sessions are not, nor are their locks, service instances and"
                     + " barriers; clients open new sessions automatically. Fencing tokens and revisions keep "
-                    + "increasing."
+                    + "increasing.",
+            "The backup of an application's group becomes the data directory of one member."
         })
 final class BackupRestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "Backup file, or - for standard input.")
@@ -31,6 +33,14 @@ final class BackupRestoreCommand implements Callable<Integer> {
                     + "directory.")
     private Path config;
 
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description =
+                    "Restore as this group of an application's RaftGroups, beside the host's other groups. The name or "
+                            + "the cluster.id must be new.")
+    private String group;
+
     @Mixin
     private BackupKey key;
 
@@ -39,12 +49,15 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NewCluster cluster = new NewCluster(config);
+        NewCluster cluster = new NewCluster(config, group);
         try (BackupPlace place = new BackupPlace(file, output)) {
             BackupFile backup = place.read(key.keys());
-            cluster.require(backup.origin().clusterId());
-            cluster.create(backup);
-            output.print(cluster.json("restored", backup), cluster.lines(backup));
+            cluster.require(backup.origin().clusterId(), backup.origin().group());
+            if (BackupInspectCommand.isOfBalsa(backup, place.file())) {
+                cluster.create("restored", backup, output);
+            } else {
+                cluster.create("restored", backup.origin().clusterId(), new GroupBackup(backup), output);
+            }
             return ExitCode.OK.code();
         }
     }

@@ -20,9 +20,10 @@ import picocli.CommandLine.Parameters;
         name = "save",
         aliases = "create",
         description = {
-            "Save a backup of a running cluster.",
+            "Save a backup of a running cluster, or of an application's group.",
             "The backup contains every write that was acknowledged before it started. Any node can serve "
                     + "it; if one fails, the next address in --cluster is tried.",
+            "A node gets 10 minutes to write its snapshot; a member of a group gets only --timeout, if that is set.",
             "An existing FILE is replaced only when the new backup is complete.",
             "If FILE is -, the backup is buffered in the temporary directory and then written to standard"
                     + " output; messages go to standard error."
@@ -42,7 +43,9 @@ final class BackupSaveCommand extends OperatorCommand {
             place.requireReader();
             requireReplaceable(place.file());
             BackupFile saved = download(place.file());
-            String line = "Saved the state of cluster '" + saved.origin().clusterId() + "' up to entry "
+            String line = "Saved the state of "
+                    + BackupInspectCommand.ofGroup(saved.origin().group()) + "cluster '"
+                    + saved.origin().clusterId() + "' up to entry "
                     + saved.metadata().index() + ", from node " + saved.origin().nodeId() + ", to ";
             if (place.isPipe()) {
                 place.send();

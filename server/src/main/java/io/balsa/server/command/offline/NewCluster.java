@@ -4,9 +4,15 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.BackupFile;
+import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.DirectoryOfNewCluster;
+import io.balsa.raft.storage.FormerGroup;
+import io.balsa.raft.storage.GroupLayout;
+import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
+import io.balsa.server.command.ClusterOrGroup;
+import io.balsa.server.command.Output;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.server.json.JsonObject;
 import io.balsa.statemachine.FormerState;
@@ -29,9 +35,16 @@ final class NewCluster {
     private final Path file;
     private final ServerConfig config;
 
-    /** @param file the configuration of the first node */
-    NewCluster(Path file) {
+    /** Empty unless the node is a host of many groups. */
+    private final String group;
+
+    /**
+     * @param file the configuration of the first node
+     * @param group the value of {@code --group}, or null
+     */
+    NewCluster(Path file, String group) {
         this.file = file;
+        this.group = group == null ? "" : ClusterOrGroup.checkedName(group);
         this.config = ServerConfig.read(file);
     }
 
@@ -39,44 +52,91 @@ final class NewCluster {
         return config;
     }
 
+    /** The data directory that is created. */
+    Path directory() {
+        return group.isEmpty() ? config.dataDirectory() : GroupLayout.directoryOf(config.dataDirectory(), group);
+    }
+
     /**
      * Checks the configuration against the former cluster.
      *
+     * @param formerGroup empty unless the data is from a host of many groups
      * @throws CommandFailure if the new cluster would not be a new one
      */
-    void require(String formerClusterId) {
+    void require(String formerClusterId, String formerGroup) {
+        if (group.isEmpty() && !formerGroup.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "this is the data of group '" + formerGroup + "' of a RaftGroups; name the new group with --group");
+        }
         if (config.join()) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,
                     file + ": cluster.join is true, but this is the first node of a new cluster; remove the key");
         }
-        if (config.clusterId().equals(formerClusterId)) {
+        if (config.clusterId().equals(formerClusterId) && group.equals(formerGroup)) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,
                     file + ": cluster.id is '" + formerClusterId
                             + "', which is the id of the former cluster; choose a new one," + " such as '"
-                            + formerClusterId + "-2', so that nodes of the former cluster can't connect");
+                            + formerClusterId + "-2', so that nodes of the former cluster can't connect"
+                            + (group.isEmpty() ? "" : "; or give the group a new name with --group"));
+        }
+        if (!group.isEmpty()) {
+            requireHost();
         }
         try {
-            DirectoryOfNewCluster.requireEmpty(config.dataDirectory());
+            DirectoryOfNewCluster.requireEmpty(directory());
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
         }
     }
 
-    /** Creates the data directory of the node. */
-    void create(BackupFile former) {
-        SnapshotMetadata first = beginning(
-                former.metadata(),
-                Configuration.of(Map.of(config.nodeId(), config.self().endpoint())));
+    /** The host may have other groups already. */
+    private void requireHost() {
+        Path host = config.dataDirectory();
+        DataDirectory.Identity wanted =
+                new DataDirectory.Identity(config.clusterId(), config.nodeId().value());
+        if (StoppedNode.ownerOf(host).isPresent()
+                || !StoppedNode.ownerOf(GroupLayout.logsOf(host)).orElse(wanted).equals(wanted)) {
+            throw new CommandFailure(
+                    ExitCode.DATA_DIRECTORY_FOREIGN,
+                    host + " has other data than the groups of node " + config.nodeId() + " of cluster '"
+                            + config.clusterId() + "'; choose another node.data_directory in " + file);
+        }
+    }
+
+    /** Creates the data directory of a coordination node, and says what to do next. */
+    void create(String event, BackupFile former, Output output) {
+        if (!group.isEmpty() && former.origin().group().isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "--group: this is the data of a coordination cluster");
+        }
+        SnapshotMetadata first = beginning(former.metadata());
+        create(first, snapshot -> write(former, first, snapshot));
+        output.print(json(event, former.origin().clusterId(), former.metadata()), lines(former));
+    }
+
+    /** Creates the data directory of a member of an application's group, and says what to do next. */
+    void create(String event, String formerClusterId, FormerGroup former, Output output) {
+        SnapshotMetadata first = beginning(former.last());
+        create(first, snapshot -> former.seed(directory(), first, snapshot));
+        output.print(json(event, formerClusterId, former.last()), linesOfGroup(formerClusterId, former.last()));
+    }
+
+    private SnapshotMetadata beginning(SnapshotMetadata last) {
+        return beginning(
+                last, Configuration.of(Map.of(config.nodeId(), config.self().endpoint())));
+    }
+
+    private void create(SnapshotMetadata first, DirectoryOfNewCluster.State state) {
         try {
-            DirectoryOfNewCluster.create(
-                    config.dataDirectory(),
-                    config.clusterId(),
-                    config.nodeId(),
-                    first,
-                    config.encryption(),
-                    output -> write(former, first, output));
+            if (group.isEmpty()) {
+                DirectoryOfNewCluster.create(
+                        directory(), config.clusterId(), config.nodeId(), first, config.encryption(), state);
+            } else {
+                DirectoryOfNewCluster.createOnHost(
+                        directory(), config.clusterId(), config.nodeId(), first, config.encryption(), state);
+            }
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
         }
@@ -96,17 +156,31 @@ final class NewCluster {
         }
     }
 
-    Map<String, Object> json(String event, BackupFile former) {
+    private Map<String, Object> json(String event, String formerClusterId, SnapshotMetadata last) {
         return new JsonObject()
                 .with("event", event)
                 .with("cluster", config.clusterId())
+                .withIf(!group.isEmpty(), "group", group)
                 .with("node", config.nodeId())
-                .with("directory", config.dataDirectory().toString())
-                .with("formerCluster", former.origin().clusterId())
-                .with("formerIndex", former.metadata().index());
+                .with("directory", directory().toString())
+                .with("formerCluster", formerClusterId)
+                .with("formerIndex", last.index());
     }
 
-    List<String> lines(BackupFile former) {
+    private List<String> linesOfGroup(String formerClusterId, SnapshotMetadata last) {
+        String options = " --cluster " + config.self().endpoint() + (group.isEmpty() ? "" : " --group " + group);
+        return List.of(
+                "Node " + config.nodeId() + " is now the only member of " + BackupInspectCommand.ofGroup(group)
+                        + "cluster '" + config.clusterId() + "', with the state of '" + formerClusterId
+                        + "' up to entry " + last.index() + ".",
+                "Start the application there with clusterId(\"" + config.clusterId() + "\") and the data directory "
+                        + config.dataDirectory() + ".",
+                "Then start the other members with that cluster ID, with join(), and without their former data. For each:",
+                "  balsa member add NODE HOST:PORT" + options,
+                "  balsa member promote NODE" + options);
+    }
+
+    private List<String> lines(BackupFile former) {
         return List.of(
                 "Node " + config.nodeId() + " is now the only member of the new cluster '" + config.clusterId()
                         + "', with the state of '" + former.origin().clusterId() + "' up to entry "

@@ -1,11 +1,15 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.storage.BackupFile;
+import io.balsa.raft.storage.GroupLayout;
+import io.balsa.raft.storage.StoppedGroup;
+import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.command.Output;
 import java.io.Console;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +24,8 @@ import picocli.CommandLine.Option;
             "Use this only if the lost nodes cannot return, because the latest writes may exist only "
                     + "there. The command shows what may be lost and asks for confirmation.",
             "As with `backup restore`, keys and counters are kept, sessions are dropped, and the other "
-                    + "nodes join afterwards. The old data directory is kept."
+                    + "nodes join afterwards. The old data directory is kept.",
+            "DIR may belong to a member of an application's group."
         })
 public final class RecoverCommand implements Callable<Integer> {
     @Option(
@@ -38,6 +43,13 @@ public final class RecoverCommand implements Callable<Integer> {
                     + "or empty data directory.")
     private Path config;
 
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "Recover as this group of an application's RaftGroups. DIR is the host's directory, or a "
+                    + "group-* directory in it. The name or the cluster ID must be new.")
+    private String group;
+
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean confirmed;
 
@@ -46,34 +58,59 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NewCluster cluster = new NewCluster(config);
-        SurvivingNode node = new SurvivingNode(from, cluster.config().encryption());
-        cluster.require(node.clusterId());
+        NewCluster cluster = new NewCluster(config, group);
+        Path directory = directory();
+        SurvivingNode node = new SurvivingNode(directory, cluster.config().encryption());
+        cluster.require(node.clusterId(), StoppedGroup.nameOf(directory));
+        if (StoppedGroup.hasStoreOrSharedLog(directory)) {
+            return recoverGroup(node, cluster, confirmed);
+        }
         if (!confirmed) {
-            ask(node);
+            ask(
+                    node.describe(),
+                    "all sessions, locks and service instances end; stop every node of '" + node.clusterId() + "'");
         }
         Path target = cluster.config().dataDirectory().toAbsolutePath();
         try (TemporaryFiles temporary = new TemporaryFiles(RestoredNode.temporaryBeside(target), output)) {
-            BackupFile left = node.saveTo(temporary.path().resolve("state"))
-                    .orElseThrow(() -> new CommandFailure(
-                            ExitCode.DATA_DIRECTORY_FOREIGN,
-                            from
-                                    + " has the state of an application and not that of Balsa; copy it for each node of its group"
-                                    + " with balsa data restore"));
-            cluster.create(left);
-            output.print(cluster.json("recovered", left), cluster.lines(left));
+            Optional<BackupFile> left = node.saveTo(temporary.path().resolve("state"));
+            if (left.isEmpty()) {
+                return recoverGroup(node, cluster, true);
+            }
+            cluster.create("recovered", left.get(), output);
+            return ExitCode.OK.code();
+        }
+    }
+
+    /** The directory of the node, or of its group on a host of many. */
+    private Path directory() {
+        if (StoppedNode.ownerOf(GroupLayout.logsOf(from)).isEmpty()) {
+            return from;
+        }
+        if (group == null) {
+            throw new CommandFailure(ExitCode.USAGE, from + " has the data of many groups: select one with --group");
+        }
+        return GroupLayout.directoryOf(from, group);
+    }
+
+    private int recoverGroup(SurvivingNode node, NewCluster cluster, boolean isConfirmed) {
+        try (StoppedGroup former = node.openGroup()) {
+            if (!isConfirmed) {
+                ask(
+                        node.describe(former.last().index(), former.last().term()),
+                        "stop every member of this group of '" + node.clusterId() + "'");
+            }
+            cluster.create("recovered", node.clusterId(), former, output);
             return ExitCode.OK.code();
         }
     }
 
     @SuppressWarnings(
             "SystemConsoleNull") // Since JDK 22 a console without a terminal reads null at the end of the input.
-    private void ask(SurvivingNode node) {
-        output.note(node.describe());
+    private void ask(String reach, String stopWhom) {
+        output.note(reach);
         output.note(
                 "later writes are lost, even if they were acknowledged; the last ones here may never have been acknowledged");
-        output.note("all sessions, locks and service instances end; stop every node of '" + node.clusterId()
-                + "' that still runs, and do not start it again");
+        output.note(stopWhom + " that still runs, and do not start it again");
         Console console = System.console();
         if (console == null || !"yes".equals(console.readLine("Type yes to go on: "))) {
             throw new CommandFailure(ExitCode.USAGE, "nothing was done; to go on, answer yes, or add --yes");

@@ -16,6 +16,7 @@ import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.FileSnapshotStorage;
 import io.balsa.raft.storage.LogReport;
 import io.balsa.raft.storage.SnapshotEncoder;
+import io.balsa.raft.storage.StoppedGroup;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -67,8 +68,23 @@ final class SurvivingNode {
 
     /** Says how far the data of this node reach. */
     String describe() {
+        return describe(log.lastIndex(), log.lastTerm());
+    }
+
+    String describe(long lastIndex, long lastTerm) {
         return "node " + identity.nodeId() + " of cluster '" + identity.clusterId() + "' has the entries up to "
-                + log.lastIndex() + (log.lastTerm() > 0 ? " of term " + log.lastTerm() : "");
+                + lastIndex + (lastTerm > 0 ? " of term " + lastTerm : "");
+    }
+
+    /** Opens the data as that of an application's group. */
+    StoppedGroup openGroup() {
+        try {
+            return new StoppedGroup(directory, identity, keys);
+        } catch (DataDirectoryException e) {
+            throw StoppedNodeData.failure(e);
+        } catch (StorageException e) {
+            throw unusable(e.getMessage(), e);
+        }
     }
 
     /**

@@ -78,7 +78,7 @@ class BackupDownloadTest {
     @Test
     void aWholeBackupIsForItsOwnerOnly() throws Exception {
         Path file = temporary.resolve("backup");
-        BackupFile saved = BackupDownload.save(sending(snapshot.toByteArray()), file, EncryptionKeys.NONE);
+        BackupFile saved = BackupDownload.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
         assertThat(saved.metadata().index()).isEqualTo(7);
         assertThat(BackupFile.open(file).origin()).isEqualTo(saved.origin());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -89,11 +89,11 @@ class BackupDownloadTest {
     @Test
     void aDamagedSnapshotReplacesNoEarlierBackup() throws Exception {
         Path file = temporary.resolve("backup");
-        BackupDownload.save(sending(snapshot.toByteArray()), file, EncryptionKeys.NONE);
+        BackupDownload.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
         byte[] earlier = Files.readAllBytes(file);
         byte[] damaged = snapshot.toByteArray();
         damaged[2 * PART] ^= 1;
-        assertThatThrownBy(() -> BackupDownload.save(sending(damaged), file, EncryptionKeys.NONE))
+        assertThatThrownBy(() -> BackupDownload.save(sending(damaged), "", file, EncryptionKeys.NONE))
                 .hasMessageContaining("is damaged");
         assertThat(file).hasBinaryContent(earlier);
         assertThat(temporary.toFile().list()).containsExactly("backup");
@@ -104,7 +104,7 @@ class BackupDownloadTest {
     void anOlderServerIsNamedAsTheReason() {
         Path file = temporary.resolve("backup");
         assertThatThrownBy(() -> BackupDownload.save(
-                        request -> CompletableFuture.completedFuture(status()), file, EncryptionKeys.NONE))
+                        request -> CompletableFuture.completedFuture(status()), "", file, EncryptionKeys.NONE))
                 .hasMessageContaining("earlier version of Balsa, which can't send a backup");
         assertThat(file).doesNotExist();
     }

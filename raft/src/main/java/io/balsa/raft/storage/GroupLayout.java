@@ -1,0 +1,35 @@
+package io.balsa.raft.storage;
+
+import java.nio.file.Path;
+
+/** Where an application's groups keep their data, for the members and for the tools that restore them. */
+public final class GroupLayout {
+    /** The name of the group of a {@code RaftGroup}, on connections and in its store's position. */
+    public static final String ONLY_GROUP = "only";
+
+    private GroupLayout() {}
+
+    /** The directory of the log that the groups of a host share. */
+    public static Path logsOf(Path host) {
+        return host.resolve("logs");
+    }
+
+    /** The data directory of one group of a host. */
+    public static Path directoryOf(Path host, String group) {
+        return host.resolve("group-" + group);
+    }
+
+    /** The directories of a state on disk, below the data directory of its group. */
+    public static StoreDirectory storeOf(Path directory) {
+        return new StoreDirectory(directory.resolve("state"), Syncer.DISK);
+    }
+
+    /**
+     * What a store's position says that it belongs to.
+     *
+     * @param group empty for that of a {@code RaftGroup}
+     */
+    public static String storeOwner(String clusterId, String group) {
+        return clusterId + "/" + (group.isEmpty() ? ONLY_GROUP : group);
+    }
+}

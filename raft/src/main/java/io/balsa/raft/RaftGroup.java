@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.HeapBounds;
@@ -311,7 +312,7 @@ public final class RaftGroup<M> implements AutoCloseable {
      */
     public static final class Builder<M> extends GroupDescription<Builder<M>> {
         /** The name of the only group, as the members use it on their connections. */
-        static final String ONLY_GROUP = "only";
+        static final String ONLY_GROUP = GroupLayout.ONLY_GROUP;
 
         static final String CLUSTER_ID = "raft-group";
 

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
@@ -40,14 +41,13 @@ record Replica<M>(
      */
     static <M extends DiskState> Replica<M> onDisk(
             DiskState.Opener<M> opener, GroupDescription<?> description, String group, Optional<Path> directory) {
-        Path state = directory
+        Path data = directory
                 .orElseThrow(() ->
-                        new IllegalArgumentException("a state on disk needs dataDirectory(…) instead of inMemory()"))
-                .resolve("state");
+                        new IllegalArgumentException("a state on disk needs dataDirectory(…) instead of inMemory()"));
         DiskMachine<M> machine = new DiskMachine<>(
                 opener,
-                new StoreDirectory(state, Syncer.DISK),
-                description.settings.clusterId + "/" + group,
+                GroupLayout.storeOf(data),
+                GroupLayout.storeOwner(description.settings.clusterId, group),
                 description.wayOut());
         return new Replica<>(machine::store, machine, machine.sessions(), Optional.of(machine::readConcurrently));
     }

@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.HeapBounds;
@@ -22,6 +21,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.port.Transport;
+import io.balsa.raft.storage.GroupLayout;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -1,13 +1,11 @@
 package io.balsa.raft;
 
-import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.storage.DiskMachine;
-import io.balsa.raft.storage.StoreDirectory;
-import io.balsa.raft.storage.Syncer;
+import io.balsa.raft.storage.GroupLayout;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,9 +39,8 @@ record Replica<M>(
      */
     static <M extends DiskState> Replica<M> onDisk(
             DiskState.Opener<M> opener, GroupDescription<?> description, String group, Optional<Path> directory) {
-        Path data = directory
-                .orElseThrow(() ->
-                        new IllegalArgumentException("a state on disk needs dataDirectory(…) instead of inMemory()"));
+        Path data = directory.orElseThrow(
+                () -> new IllegalArgumentException("a state on disk needs dataDirectory(…) instead of inMemory()"));
         DiskMachine<M> machine = new DiskMachine<>(
                 opener,
                 GroupLayout.storeOf(data),

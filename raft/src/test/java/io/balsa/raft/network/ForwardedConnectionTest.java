@@ -105,8 +105,8 @@ class ForwardedConnectionTest {
         ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
         client.wrap(ByteBuffer.allocate(0), hello);
         Queue<Runnable> tlsWork = new ArrayDeque<>();
-        EmbeddedChannel channel = new EmbeddedChannel(
-                new TlsDetector(tls.context().orElseThrow(), TlsPort.FOR_NODES, null, tlsWork::add));
+        EmbeddedChannel channel =
+                new EmbeddedChannel(new TlsDetector(tls.context().orElseThrow(), true, "", null, tlsWork::add));
 
         channel.writeInbound(Unpooled.wrappedBuffer(hello.flip()));
         assertThat(channel.outboundMessages()).isEmpty();

@@ -14,6 +14,8 @@ module io.balsa.raft {
     requires static io.netty.handler;
     // Of nodes on Linux.
     requires static io.netty.transport.classes.epoll;
+    // Only for GroupMetrics.
+    requires static micrometer.core;
     // Of the log kind chronicle.
     requires static chronicle.bytes;
     requires static chronicle.queue;
@@ -36,6 +38,8 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.heap to
             io.balsa.lock,
+            io.balsa.statemachine;
+    exports io.balsa.raft.metrics to
             io.balsa.statemachine;
     exports io.balsa.raft.sessions to
             io.balsa.statemachine;

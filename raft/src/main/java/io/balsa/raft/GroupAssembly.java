@@ -69,7 +69,9 @@ final class GroupAssembly<M> {
         port.clients().begin(group, serviceOf(node, options, peers));
         // The last part is closed first, so the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
-        return new RaftGroup<>(name, node, calls, reads, leaders, peers.versions(), description.requestTimeout, close);
+        GroupFacts facts = new GroupFacts(group, port.tls().context(), parts);
+        return new RaftGroup<>(
+                name, node, facts, calls, reads, leaders, peers.versions(), description.requestTimeout, close);
     }
 
     private RaftService serviceOf(RaftNode node, RaftOptions options, GroupPeers peers) {

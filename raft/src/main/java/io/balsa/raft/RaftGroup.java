@@ -54,6 +54,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
 
     private final RaftNode node;
+    private final GroupFacts facts;
     private final GroupCalls calls;
     private final FunctionReads<M> reads;
     private final LeaderListeners leaders;
@@ -65,6 +66,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     RaftGroup(
             String name,
             RaftNode node,
+            GroupFacts facts,
             GroupCalls calls,
             FunctionReads<M> reads,
             LeaderListeners leaders,
@@ -72,6 +74,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             Duration requestTimeout,
             Runnable closeAll) {
         this.node = node;
+        this.facts = facts;
         this.calls = calls;
         this.reads = reads;
         this.leaders = leaders;
@@ -92,6 +95,14 @@ public final class RaftGroup<M> implements AutoCloseable {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    }
+
+    RaftNode node() {
+        return node;
+    }
+
+    GroupFacts facts() {
+        return facts;
     }
 
     /** Starts to configure a member. */

@@ -156,6 +156,16 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("net.openhft.."));
 
     @ArchTest
+    static final ArchRule ONLY_METRICS_KNOW_MICROMETER = noClasses()
+            .that(not(resideInAPackage(ROOT + ".metrics")))
+            .and()
+            .doNotHaveSimpleName("GroupMetrics")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.micrometer..", ROOT + ".metrics")
+            .because("Micrometer is optional");
+
+    @ArchTest
     static final ArchRule TLS_KNOWS_ONLY_THE_JDK = ours(TLS, TLS);
 
     /** Netty's handlers are a separate jar, of which an application may have another version. Only TLS needs it. */

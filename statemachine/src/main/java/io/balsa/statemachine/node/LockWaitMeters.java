@@ -1,10 +1,8 @@
 package io.balsa.statemachine.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.proto.Answer;
@@ -21,16 +19,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The metrics of {@link NodeMetrics} whose tags change: one for each follower, and one for each of the locks that clients wait for longest.
+ * The metrics of {@link NodeMetrics} whose tags change: one for each of the locks that clients wait for longest.
  */
-final class ChangingMeters {
+final class LockWaitMeters {
     /** How many locks are shown at a time, since each name is a time series of its own. */
     static final int MAX_LOCKS = 5;
 
     /** Shorter waits are not shown, so that locks in usual use leave no time series behind. */
     static final long MIN_WAIT_MILLIS = 1_000;
 
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_TIMEOUT_MILLIS = 50;
     private static final double MILLIS_PER_SECOND = 1_000;
     private static final byte[] LONGEST_WAITS = Query.newBuilder()
@@ -40,29 +37,10 @@ final class ChangingMeters {
             .toByteArray();
 
     private final CoordinationNode node;
-    private final MultiGauge lags;
-    private final MultiGauge silences;
-    private final MultiGauge roundTrips;
     private final MultiGauge waits;
-    private long measuredNanos = System.nanoTime() - INTERVAL_NANOS;
 
-    ChangingMeters(CoordinationNode node, MeterRegistry registry, Tags tags) {
+    LockWaitMeters(CoordinationNode node, MeterRegistry registry, Tags tags) {
         this.node = node;
-        lags = MultiGauge.builder("balsa.raft.follower.lag")
-                .description("Entries of the leader that a member does not have on its disk yet")
-                .baseUnit("entries")
-                .tags(tags)
-                .register(registry);
-        silences = MultiGauge.builder("balsa.raft.follower.silence")
-                .description("How long ago the leader last heard from a member")
-                .baseUnit("seconds")
-                .tags(tags)
-                .register(registry);
-        roundTrips = MultiGauge.builder("balsa.raft.follower.round.trip")
-                .description("How long a member took to answer the leader's latest heartbeat")
-                .baseUnit("seconds")
-                .tags(tags)
-                .register(registry);
         waits = MultiGauge.builder("balsa.state.lock.wait")
                 .description("For how long the first waiter of a lock has waited; only the longest waits")
                 .baseUnit("seconds")
@@ -70,34 +48,7 @@ final class ChangingMeters {
                 .register(registry);
     }
 
-    void measureIfDue() {
-        synchronized (this) {
-            if (System.nanoTime() - measuredNanos < INTERVAL_NANOS) {
-                return;
-            }
-        }
-        measure();
-    }
-
-    synchronized void measure() {
-        measuredNanos = System.nanoTime();
-        NodeStatus status = node.status();
-        lags.register(
-                status.progress().stream()
-                        .map(member -> MultiGauge.Row.of(
-                                tagsOf(member), Math.max(0, status.lastIndex() - member.matchIndex())))
-                        .toList(),
-                true);
-        silences.register(
-                status.progress().stream()
-                        .map(member -> MultiGauge.Row.of(tagsOf(member), member.silentMillis() / MILLIS_PER_SECOND))
-                        .toList(),
-                true);
-        roundTrips.register(
-                status.progress().stream()
-                        .map(member -> MultiGauge.Row.of(tagsOf(member), member.roundTripMillis() / MILLIS_PER_SECOND))
-                        .toList(),
-                true);
+    void measure() {
         longestWaits()
                 .ifPresent(locks -> waits.register(
                         locks.stream()
@@ -106,10 +57,6 @@ final class ChangingMeters {
                                         Tags.of("lock", lock.getName()), waitedMillis(lock) / MILLIS_PER_SECOND))
                                 .toList(),
                         true));
-    }
-
-    private static Tags tagsOf(MemberProgress member) {
-        return Tags.of("member", member.id().toString());
     }
 
     /** 0 if a server of an older version stored the request without its time. */

@@ -1,0 +1,13 @@
+package io.balsa.raft;
+
+import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.tls.TlsContext;
+import java.util.Optional;
+
+/**
+ * What {@link GroupMetrics} needs beside the node. A group must not know that class, which needs Micrometer.
+ *
+ * @param tls empty for connections in plain text
+ * @param parts are closed with the group
+ */
+record GroupFacts(String group, Optional<TlsContext> tls, OpenParts parts) {}

@@ -1,0 +1,39 @@
+package io.balsa.raft;
+
+import io.balsa.raft.metrics.RaftMeters;
+import io.balsa.raft.node.FailureCounts;
+import io.balsa.raft.node.RaftNode;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+/**
+ * The metrics of one member of a group, for a registry of Micrometer. {@code docs/monitoring.md} describes each. Thread-safe.
+ *
+ * <pre>{@code
+ * new GroupMetrics(group).bindTo(registry);
+ * }</pre>
+ *
+ * <p>All have the tags {@code cluster}, {@code node} and {@code group}, which is {@code only} unless the group is one of a {@link RaftGroups}.
+ * Closing the group removes them from the registry. Only an application that uses this class needs Micrometer.
+ */
+public final class GroupMetrics implements MeterBinder {
+    private final RaftNode node;
+    private final GroupFacts facts;
+
+    /** Creates the metrics of a group that has started. */
+    public GroupMetrics(RaftGroup<?> group) {
+        this.node = group.node();
+        this.facts = group.facts();
+    }
+
+    /** @throws IllegalStateException if the group is closed */
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        // Before anything is registered: a later start of the group has meters of the same names.
+        facts.parts().keep("metrics", () -> {});
+        Tags tags =
+                Tags.of("cluster", node.status().clusterId(), "node", node.id().toString(), "group", facts.group());
+        facts.parts().keep("metrics", new RaftMeters(node, facts.tls(), new FailureCounts(), registry, tags, () -> {}));
+    }
+}

@@ -16,12 +16,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class GroupSync implements Task {
     private record SyncRequest(LogWriter writer, long sequence, long bytes) {
-        void done() {
+        void done(long syncNanos) {
+            writer.syncs().tell(syncNanos);
             writer.durable(sequence, bytes);
         }
     }
 
     private final GroupLogs logs;
+    private final Clock clock;
     private final Runnable wake;
     private final IdleWork idleWork;
     private final Queue<SyncRequest> requests = new ConcurrentLinkedQueue<>();
@@ -33,6 +35,7 @@ final class GroupSync implements Task {
     /** @param wake signals this task */
     GroupSync(GroupLogs logs, Clock clock, Runnable wake) {
         this.logs = logs;
+        this.clock = clock;
         this.wake = wake;
         this.idleWork = new IdleWork(clock, logs::hasIdleWork);
     }
@@ -81,8 +84,10 @@ final class GroupSync implements Task {
         }
         int work = covered.size();
         try {
+            long beganNanos = clock.nanoTime();
             logs.sync();
-            covered.forEach(SyncRequest::done);
+            long syncNanos = clock.nanoTime() - beganNanos;
+            covered.forEach(request -> request.done(syncNanos));
             idleWork.synced();
         } catch (RuntimeException | Error failure) {
             fail(failure);

@@ -117,7 +117,7 @@ final class LogWriter implements Task {
         return queuedBytes.get();
     }
 
-    /** The syncs of this writer. It has none if it leaves them to {@link GroupSync}. */
+    /** The syncs that covered the appends of this writer. */
     SyncWatch syncs() {
         return syncs;
     }

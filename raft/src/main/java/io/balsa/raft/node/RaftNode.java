@@ -293,7 +293,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     }
 
     /**
-     * Measures how long the log's syncs take, for metrics. Nodes that share a log with other groups have no syncs of their own.
+     * Measures how long the log's syncs take, for metrics. On a log that groups share, a node reports the sync of each of its batches.
      *
      * @param nanos called from now on after each sync, on the thread that synced, so it must be quick. If it throws an exception, it is not
      *     called any more

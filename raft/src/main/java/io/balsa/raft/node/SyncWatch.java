@@ -18,6 +18,11 @@ final class SyncWatch {
         listeners.add(nanos);
     }
 
+    /** Reports a sync of a shared log that covered a batch of this one. */
+    void tell(long nanos) {
+        listeners.tell(nanos);
+    }
+
     void sync(LogStorage log) {
         if (listeners.isEmpty()) {
             log.sync();

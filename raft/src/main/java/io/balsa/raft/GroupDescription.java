@@ -108,6 +108,9 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     /**
      * With {@link #tls}, lets a {@link RaftGroupClient} connect with a client certificate of the CA. It may propose and query, but not change the
      * members or the leader, take a backup, or act as a member. Default: every connection needs a certificate like those of the members.
+     *
+     * <p>The certificate's extended key usage must be {@code clientAuth} alone: any other certificate of the CA counts as a member's. Together with
+     * {@link TlsOptions#withAnonymousClients}, a client needs no certificate.
      */
     public B acceptClientCertificates() {
         acceptsClientCertificates = true;

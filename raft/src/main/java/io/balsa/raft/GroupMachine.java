@@ -150,9 +150,9 @@ final class GroupMachine implements HostedMachine {
     public void restore(InputStream input) throws IOException {
         if (isOnDisk()) {
             restoreState(input);
-        } else if (FormerLog.restore(input, this::restoreState, this::apply)) {
-            // Clients of the former generation may be ahead of their sessions, and must open new ones.
-            sessions.restore(InputStream.nullInputStream());
+        } else {
+            // Clients of a former generation may be ahead of their sessions, and must open new ones.
+            FormerLog.restore(input, this::restoreState, this::apply, sessions::clear);
         }
     }
 
@@ -207,8 +207,13 @@ final class GroupMachine implements HostedMachine {
         if (reads.isFunction(query)) {
             reads.run(query);
             reply.complete(EMPTY);
-        } else {
+            return;
+        }
+        try {
             machine.read(query, reply);
+        } catch (OutOfMemoryError | StackOverflowError failure) {
+            // A client's bytes can cause these, and a read has changed nothing.
+            throw new IllegalArgumentException("the state failed on the query with " + failure, failure);
         }
     }
 

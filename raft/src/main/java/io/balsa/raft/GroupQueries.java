@@ -6,6 +6,7 @@ import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.sessions.SessionCommand;
 import java.util.Arrays;
@@ -19,6 +20,9 @@ import java.util.function.IntConsumer;
 /** Serves the queries that clients send as bytes: those for a {@link Queryable}, and the question whether the group has sessions. Thread-safe. */
 final class GroupQueries<M> implements RaftService {
     private static final byte[] EMPTY = new byte[0];
+
+    /** How long a query may hold its place while it waits for an index, which may never come. The client then asks again. */
+    private static final long MAX_CATCH_UP_MILLIS = 5_000;
 
     private final RaftService next;
     private final FunctionReads<M> reads;
@@ -99,15 +103,19 @@ final class GroupQueries<M> implements RaftService {
             byte[] answer = queryable.query(query.clone());
             // A copy, because later commands may change the state's own array while it is being sent.
             return answer == null ? EMPTY : answer.clone();
-        } catch (Exception rejection) {
+        } catch (Exception | OutOfMemoryError rejection) {
+            // A query that asks for a huge array must not halt each member that the client tries.
             throw new CompletionException(rejection);
         }
     }
 
     private CompletableFuture<ClientResponse> serve(ClientRequest.Read read, Function<M, byte[]> function) {
+        long timeoutMillis = read.consistency() == ReadConsistency.SESSION
+                ? Math.min(read.timeoutMillis(), MAX_CATCH_UP_MILLIS)
+                : read.timeoutMillis();
         CompletableFuture<ClientResponse> ofNode = new CompletableFuture<>();
-        CompletableFuture<byte[]> result = reads.read(function, query -> next.submit(new ClientRequest.Read(
-                        read.consistency(), read.minIndex(), query, read.timeoutMillis(), read.trace()))
+        CompletableFuture<byte[]> result = reads.read(function, query -> next.submit(
+                        new ClientRequest.Read(read.consistency(), read.minIndex(), query, timeoutMillis, read.trace()))
                 .thenAccept(response -> {
                     ofNode.complete(response);
                     if (!(response instanceof ClientResponse.Answer)) {

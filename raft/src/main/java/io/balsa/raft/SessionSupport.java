@@ -8,18 +8,24 @@ import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a group has sessions: once all members have announced that they know them, and from their first use on. So a rolling upgrade never
  * shows their commands to a member of an earlier version. Thread-safe.
  */
 final class SessionSupport {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionSupport.class);
+
     /** A member that has just started may learn of a leader a moment before it hears from the other members. */
     private static final long GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final GroupSessions sessions;
     private final RaftNode node;
     private final NettyGroupTransports transports;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     // Guarded by this.
     private boolean hasWaited;
@@ -41,9 +47,17 @@ final class SessionSupport {
         }
         boolean isCertain = unable.stream()
                 .anyMatch(member -> transports.announcedFormatOf(member).isPresent());
-        return isCertain || hasWaitedEnough()
-                ? new ClientResponse.Answer(appliedIndex, new byte[0])
-                : new ClientResponse.Unavailable("it has not heard from " + unable + " yet");
+        if (!isCertain && !hasWaitedEnough()) {
+            return new ClientResponse.Unavailable("it has not heard from " + unable + " yet");
+        }
+        if (!hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "node {}: commands are not retried, and may be reordered in a failover, because the members {} run an earlier version of"
+                            + " Balsa or have never been reached. Start them with this version, or remove them",
+                    node.id(),
+                    unable);
+        }
+        return new ClientResponse.Answer(appliedIndex, new byte[0]);
     }
 
     private synchronized boolean hasWaitedEnough() {

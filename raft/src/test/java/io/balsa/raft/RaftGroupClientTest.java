@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.MalformedRequestException;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.Tls;
@@ -15,6 +16,8 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +43,9 @@ class RaftGroupClientTest extends GroupFixture {
 
         @Override
         public byte[] query(byte[] query) throws IOException {
+            if (query.length == 1) {
+                return new byte[Integer.MAX_VALUE];
+            }
             if (query.length > 0) {
                 throw new IOException("no such query");
             }
@@ -76,11 +82,39 @@ class RaftGroupClientTest extends GroupFixture {
         assertThatThrownBy(() -> get(client.query(command("what"))))
                 .hasCauseInstanceOf(MalformedRequestException.class)
                 .hasMessageContaining("no such query");
+        assertThatThrownBy(() -> get(client.query(new byte[1])))
+                .hasCauseInstanceOf(MalformedRequestException.class)
+                .hasMessageContaining("OutOfMemoryError");
         for (ReadConsistency consistency : ReadConsistency.values()) {
             assertThat(get(client.query(consistency, TIMEOUT, new byte[0]))).isEqualTo(command("tea"));
         }
         assertThatThrownBy(() -> get(open(client().group("plain")).query(new byte[0])))
                 .hasMessageContaining("Words takes no queries of clients; let it implement Queryable");
+    }
+
+    @Test
+    void aResultThatFitsNoFrameHoldsUpNoLaterCommand() throws Exception {
+        open.add(members.addTo(RaftGroup.builder("n1"))
+                .dataDirectory(data)
+                .state(() -> new ReplicatedState() {
+                    @Override
+                    public byte[] apply(byte[] command) {
+                        return command.length == 1 ? new byte[9 << 20] : command;
+                    }
+
+                    @Override
+                    public void writeState(DataOutput output) {}
+
+                    @Override
+                    public void readState(DataInput input) {}
+                })
+                .start());
+        RaftGroupClient client = open(client());
+
+        assertThatThrownBy(() -> get(client.propose(command("x"))))
+                .hasCauseInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("was applied, but");
+        assertThat(get(client.propose(command("tea")))).isEqualTo(command("tea"));
     }
 
     @Test

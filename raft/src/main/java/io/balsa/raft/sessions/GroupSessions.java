@@ -35,6 +35,9 @@ public final class GroupSessions {
     static final long MAX_IDLE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     static final int MAX_RESULT_BYTES = 16 << 20;
+    /** A larger result may not fit a frame. Its client would then retry it until the timeout, and hold up its later commands. */
+    static final int MAX_BYTES_OF_ONE = 4 << 20;
+
     private static final int HEAP_BYTES_PER_RESULT = 64;
 
     /** An earlier version takes its first half for a newer format of the state. */
@@ -135,7 +138,7 @@ public final class GroupSessions {
             return stored == null ? Outcome.RESULT_LOST.with(null) : stored;
         }
         byte[] response = Outcome.APPLIED.with(result);
-        if (!step.session.hasEnded && step.sequence > table.acknowledged()) {
+        if (!step.session.hasEnded && step.sequence > table.acknowledged() && response.length <= MAX_BYTES_OF_ONE) {
             table.remember(step.sequence, response);
             limitResults();
         }
@@ -216,14 +219,20 @@ public final class GroupSessions {
         }
     }
 
+    /** Ends all sessions, as if none had ever been opened. */
+    public void clear() {
+        sessions.values().forEach(GroupSessions::end);
+        sessions.clear();
+        isUsed = false;
+    }
+
     /**
      * Replaces the sessions by those of a snapshot.
      *
      * @return the rest of the snapshot
      */
     public InputStream restore(InputStream snapshot) throws IOException {
-        sessions.values().forEach(GroupSessions::end);
-        sessions.clear();
+        clear();
         PushbackInputStream rest = new PushbackInputStream(snapshot, Long.BYTES);
         byte[] start = rest.readNBytes(Long.BYTES);
         isUsed = start.length == Long.BYTES && ByteBuffer.wrap(start).getLong() == MAGIC;

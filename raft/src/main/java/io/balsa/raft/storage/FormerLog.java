@@ -76,20 +76,21 @@ public final class FormerLog {
     /**
      * Restores a state in memory from a snapshot of any kind.
      *
-     * @return whether it was the first of a restored group
+     * @param endGeneration called after the last entry of each former generation
      */
-    public static boolean restore(InputStream snapshot, Restorer machine, Consumer<LogEntry> apply) throws IOException {
+    public static void restore(InputStream snapshot, Restorer machine, Consumer<LogEntry> apply, Runnable endGeneration)
+            throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(snapshot);
         if (!beginsAt(buffered)) {
             machine.restore(buffered);
-            return false;
+            return;
         }
         FormerLog former = new FormerLog(buffered);
         if (!former.storeOwner.isEmpty()) {
             throw new StorageException("the restored data is that of a DiskState; start this member with one");
         }
-        former.replay(inner -> restore(inner, machine, apply), entries -> entries.forEach(apply));
-        return true;
+        former.replay(inner -> restore(inner, machine, apply, endGeneration), entries -> entries.forEach(apply));
+        endGeneration.run();
     }
 
     /** The group that has written the store, if the latest snapshot is the first of a restored group. */

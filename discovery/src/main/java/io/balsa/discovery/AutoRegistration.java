@@ -102,16 +102,22 @@ public final class AutoRegistration implements AutoCloseable {
         update(instance -> instance.withStatus(status));
     }
 
-    /** Runs under the lock, so that {@link #close} sends its deregistration after this registration. */
+    /** Registers under the lock, so that {@link #close} sends its deregistration after this registration. */
     // The result is handled by written().
     @SuppressWarnings("FutureReturnValueIgnored")
-    private synchronized void write() {
-        if (isBusy || isClosed || wanted.equals(written) || wanted.equals(refused)) {
-            return;
+    private void write() {
+        ServiceInstance instance;
+        CompletableFuture<?> write;
+        synchronized (this) {
+            if (isBusy || isClosed || wanted.equals(written) || wanted.equals(refused)) {
+                return;
+            }
+            isBusy = true;
+            instance = wanted;
+            write = discovery.registerAsync(instance);
         }
-        isBusy = true;
-        ServiceInstance instance = wanted;
-        discovery.registerAsync(instance).whenComplete((done, failure) -> written(instance, Futures.unwrap(failure)));
+        // Without the lock: if the write is complete already, the application's continuations of registered() run here.
+        write.whenComplete((done, failure) -> written(instance, Futures.unwrap(failure)));
     }
 
     private void written(ServiceInstance instance, Throwable failure) {

@@ -73,14 +73,7 @@ final class Registrations {
     }
 
     CompletableFuture<Void> register(ServiceInstance instance) {
-        synchronized (this) {
-            if (isClosed) {
-                return CompletableFuture.failedFuture(new DiscoveryClosedException(
-                        "register service '" + instance.name() + "/" + instance.id() + "'"));
-            }
-            all.computeIfAbsent(new Key(instance.name(), instance.id()), Kept::new).isBeingRegistered = true;
-        }
-        return inTurn(new Key(instance.name(), instance.id()), kept -> backend.register(instance)
+        return inTurn(new Key(instance.name(), instance.id()), true, kept -> backend.register(instance)
                 .whenComplete((done, failure) -> registered(kept, instance, failure)));
     }
 
@@ -195,18 +188,28 @@ final class Registrations {
         beatLater(kept, intervalNanos);
     }
 
-    /** Starts a request when the previous request for the same instance is over. */
     private <T> CompletableFuture<T> inTurn(Key key, Function<Kept, CompletableFuture<T>> request) {
+        return inTurn(key, false, request);
+    }
+
+    /** Starts a request when the previous request for the same instance is over. */
+    private <T> CompletableFuture<T> inTurn(
+            Key key, boolean isRegistration, Function<Kept, CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Kept kept;
         CompletableFuture<?> before;
         synchronized (this) {
+            // With the lock that also assigns the turn, or the deregistration of a close could get ahead of this.
+            if (isRegistration && isClosed) {
+                return CompletableFuture.failedFuture(new DiscoveryClosedException("register service " + key));
+            }
             kept = all.computeIfAbsent(key, Kept::new);
+            kept.isBeingRegistered |= isRegistration;
             kept.requests++;
             before = kept.last;
             kept.last = answer;
         }
-        before.whenComplete((value, failure) -> Futures.pass(() -> window.submit(() -> request.apply(kept)), answer));
+        before.whenComplete((value, failure) -> window.submit(() -> request.apply(kept), answer));
         return answer.whenComplete((value, failure) -> ended(kept));
     }
 

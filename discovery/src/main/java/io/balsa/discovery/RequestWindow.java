@@ -17,19 +17,29 @@ final class RequestWindow {
     /** Whether a thread is starting waiting requests. That thread also uses the room that other threads make meanwhile. */
     private boolean isBeginning;
 
-    /** Starts a request now, or when enough earlier requests are over. */
-    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        CompletableFuture<T> counted = answer.whenComplete((value, failure) -> ended());
-        synchronized (this) {
-            if (waiting.size() == MOST_WAITING) {
-                return CompletableFuture.failedFuture(new NotAppliedException(
-                        "too many requests to the registry wait: " + MOST_WAITING + "; wait for some of them"));
-            }
-            waiting.add(() -> Futures.pass(request, answer));
+    /**
+     * Starts a request now, or when enough earlier requests are over.
+     *
+     * @param answer gets the result. If the request is complete at once, a request that a continuation submits starts after that continuation has
+     *     returned, so a chain of them does not overflow the stack
+     */
+    // The answer receives every failure.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    <T> void submit(Supplier<CompletableFuture<T>> request, CompletableFuture<T> answer) {
+        boolean isAccepted = enqueue(() -> Futures.begin(request).whenComplete((value, failure) -> {
+            ended();
+            Futures.complete(answer, value, failure);
+        }));
+        if (isAccepted) {
+            beginWaiting();
+        } else {
+            answer.completeExceptionally(new NotAppliedException(
+                    "too many requests to the registry wait: " + MOST_WAITING + "; wait for some of them"));
         }
-        beginWaiting();
-        return counted;
+    }
+
+    private synchronized boolean enqueue(Runnable request) {
+        return waiting.size() < MOST_WAITING && waiting.add(request);
     }
 
     private void ended() {

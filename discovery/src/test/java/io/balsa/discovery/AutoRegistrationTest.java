@@ -9,9 +9,12 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +40,25 @@ class AutoRegistrationTest {
             assertThat(registry.instances()).containsExactly(instance);
         }
         assertThat(registry.instances()).isEmpty();
+    }
+
+    @Test
+    void continuationsRunWithoutItsLockIfAWriteIsCompleteAtOnce() {
+        CompletableFuture<Void> first = new CompletableFuture<>();
+        AtomicInteger writes = new AtomicInteger();
+        ServiceDiscovery immediate = (ServiceDiscovery) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ServiceDiscovery.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("registerAsync")) {
+                        return method.invoke(discovery, arguments);
+                    }
+                    return writes.getAndIncrement() == 0 ? first : CompletableFuture.completedFuture(null);
+                });
+        try (AutoRegistration registration = AutoRegistration.start(immediate, instance)) {
+            CompletableFuture<Boolean> hadLock =
+                    registration.registered().thenApply(done -> Thread.holdsLock(registration));
+            first.completeExceptionally(new NotAppliedException("down"));
+            assertThat(hadLock.join()).isFalse();
+        }
     }
 
     @Test

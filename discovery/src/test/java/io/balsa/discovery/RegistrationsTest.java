@@ -1,0 +1,30 @@
+package io.balsa.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.client.ThreadTimer;
+import io.balsa.statemachine.session.ServiceInstance;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class RegistrationsTest {
+    @Test
+    void aLongQueueOfRequestsThatCompleteAtOnceDoesNotOverflowTheStack() {
+        FakeRegistry registry = new FakeRegistry(null);
+        ServiceInstance instance = ServiceInstance.of("orders", "o1", "10.0.0.1", 80);
+        try (ThreadTimer timer = new ThreadTimer("heartbeats")) {
+            Registrations registrations = new Registrations(registry, timer);
+            registry.holdBack();
+            CompletableFuture<Void> last = null;
+            for (int i = 0; i < 10_000; i++) {
+                last = registrations.register(instance);
+            }
+
+            registry.release();
+
+            assertThat(last).isCompleted();
+            assertThat(registrations.deregisterAll()).isCompleted();
+            assertThat(registry.instances()).isEmpty();
+        }
+    }
+}

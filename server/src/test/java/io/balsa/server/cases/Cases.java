@@ -25,7 +25,8 @@ final class Cases {
                 chapter("Entry points", 100, doors()),
                 chapter("Without a quorum", 105, withoutQuorum()),
                 chapter("Operations", 108, operation()),
-                chapter("Multi-key operations", 111, severalKeys()));
+                chapter("Multi-key operations", 111, severalKeys()),
+                chapter("Faults of other Raft libraries", 121, otherLibraries()));
     }
 
     private static Chapter chapter(String title, int first, List<String> titles) {
@@ -210,5 +211,13 @@ final class Cases {
                 "A cross-group transaction commits or rolls back, wherever its client crashes",
                 "Keys expire at the same index everywhere",
                 "Another instance takes over the saga of one that has exited");
+    }
+
+    private static List<String> otherLibraries() {
+        return List.of(
+                "A leadership transfer does not survive a re-election (hashicorp/raft#696)",
+                "A snapshot leaves no conflicting log behind (hashicorp/raft#697)",
+                "A late response to a repeated ReadIndex request confirms no later read (etcd#20418)",
+                "A leader without a quorum does not block a connected majority's election (openraft#2080)");
     }
 }

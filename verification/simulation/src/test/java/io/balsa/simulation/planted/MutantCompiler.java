@@ -20,7 +20,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /** Compiles a source file with a planted bug, in memory, against the classes of the tests. */
-final class MutantCompiler implements AutoCloseable {
+public final class MutantCompiler implements AutoCloseable {
     private static final String JAVA_FILES = "/src/main/java/";
     private static final List<String> OPTIONS = List.of(
             "-proc:none",
@@ -34,7 +34,7 @@ final class MutantCompiler implements AutoCloseable {
     private final JavaFileManager files = compiler.getStandardFileManager(null, null, null);
 
     /** The compiled classes of the bug's source files, by name. */
-    Map<String, byte[]> compile(PlantedBug bug) throws IOException {
+    public Map<String, byte[]> compile(PlantedBug bug) throws IOException {
         List<Source> planted = new ArrayList<>();
         for (String source : bug.sources()) {
             planted.add(new Source(source, bug.plantedIn(source, Files.readString(fileOf(source)))));
@@ -50,7 +50,7 @@ final class MutantCompiler implements AutoCloseable {
     }
 
     /** The path of a source file. Tests run in the directory of their module. */
-    static Path fileOf(String source) {
+    public static Path fileOf(String source) {
         return Path.of("..", "..", source).normalize();
     }
 

@@ -13,12 +13,13 @@ import java.util.Map;
  * Plants a bug in the classes of this JVM until it is removed. All other classes stay compiled by the JIT, so a search
  * starts at once. Nothing else may run in the JVM at the same time.
  */
-final class Planted {
+public final class Planted {
     private final Instrumentation instrumentation;
     private final ClassDefinition[] sound;
 
     /** @param classes the compiled classes with the bug, by name */
-    Planted(Map<String, byte[]> classes) throws IOException, ReflectiveOperationException, UnmodifiableClassException {
+    public Planted(Map<String, byte[]> classes)
+            throws IOException, ReflectiveOperationException, UnmodifiableClassException {
         instrumentation = PlantingAgent.load();
         List<ClassDefinition> planted = new ArrayList<>();
         List<ClassDefinition> before = new ArrayList<>();
@@ -50,7 +51,7 @@ final class Planted {
     }
 
     /** Restores the correct classes. */
-    void remove() throws ClassNotFoundException, UnmodifiableClassException {
+    public void remove() throws ClassNotFoundException, UnmodifiableClassException {
         exchange(sound);
     }
 }

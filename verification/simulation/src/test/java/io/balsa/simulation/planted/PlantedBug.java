@@ -14,7 +14,7 @@ import java.util.Set;
  * @param edits the replacements. There are several if one layer would hide the bug in another
  * @param faults the faults under which the bug does harm; all if empty
  */
-record PlantedBug(String name, List<Integer> cases, String rule, List<Edit> edits, Set<Fault> faults) {
+public record PlantedBug(String name, List<Integer> cases, String rule, List<Edit> edits, Set<Fault> faults) {
     /**
      * One replacement in a source file.
      *
@@ -22,11 +22,11 @@ record PlantedBug(String name, List<Integer> cases, String rule, List<Edit> edit
      * @param find the original text, which occurs exactly once in the file
      * @param replacement the new text
      */
-    record Edit(String source, String find, String replacement) {}
+    public record Edit(String source, String find, String replacement) {}
 
     private record Place(int position, Edit edit) {}
 
-    PlantedBug {
+    public PlantedBug {
         cases = List.copyOf(cases);
         edits = List.copyOf(edits);
         faults = Set.copyOf(faults);
@@ -38,7 +38,7 @@ record PlantedBug(String name, List<Integer> cases, String rule, List<Edit> edit
     }
 
     /** The source files that the bug changes. */
-    List<String> sources() {
+    public List<String> sources() {
         return edits.stream().map(Edit::source).distinct().toList();
     }
 

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * <p>The numbers are those of cases. {@code under} names the only faults of the search. The last part is repeated for further
  * replacements.
  */
-final class PlantedBugs {
-    private static final Path FILES = Path.of("src", "test", "resources", "planted");
+public final class PlantedBugs {
+    private static final Path FILES = MutantCompiler.fileOf("verification/simulation/src/test/resources/planted");
     private static final List<String> TOPICS = List.of(
             "elections",
             "replication",
@@ -52,10 +52,28 @@ final class PlantedBugs {
     static List<PlantedBug> all() throws IOException {
         List<PlantedBug> bugs = new ArrayList<>();
         for (String topic : TOPICS) {
-            String text = Files.readString(FILES.resolve(topic + ".txt"));
-            Stream.of(text.split("\n\n")).skip(1).map(PlantedBugs::parse).forEach(bugs::add);
+            bugs.addAll(in(topic + ".txt"));
         }
         return bugs;
+    }
+
+    /** Also the bugs that other tests than the simulator must find. */
+    static List<PlantedBug> inAllFiles() throws IOException {
+        List<PlantedBug> bugs = new ArrayList<>();
+        try (Stream<Path> files = Files.list(FILES)) {
+            for (Path file : files.sorted().toList()) {
+                bugs.addAll(in(file.getFileName().toString()));
+            }
+        }
+        return bugs;
+    }
+
+    /** The bugs of one file, whose first paragraph is a comment. */
+    public static List<PlantedBug> in(String file) throws IOException {
+        return Stream.of(Files.readString(FILES.resolve(file)).split("\n\n"))
+                .skip(1)
+                .map(PlantedBugs::parse)
+                .toList();
     }
 
     private static PlantedBug parse(String text) {

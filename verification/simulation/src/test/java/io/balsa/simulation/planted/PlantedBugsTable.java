@@ -41,6 +41,7 @@ final class PlantedBugsTable {
 
             `mvn verify -Pslow -pl verification/simulation -am` runs the seeds below, and continues the search if a change has moved one.
             `mvn verify -Pplanted -pl verification/simulation -am` restarts every search from seed 1, and regenerates this table.
+            Bugs whose trigger is too rare for a search are in `planted/scripted.txt`, and `ScriptedBugsTest` finds them with the scripts of their cases.
 
             | bug | cases | rule that it breaks | faults | invariant that finds it | seeds needed |
             |---|---|---|---|---|---:|

@@ -118,8 +118,9 @@ class SlowStateTest extends GroupFixture {
         get(group.propose(command("first=1"), TIMEOUT));
         long before = state.index;
         state.gate = newGate();
-        List<CompletableFuture<byte[]>> calls = IntStream.range(0, 100)
-                .mapToObj(i -> group.propose(command(i + "=1"), TIMEOUT))
+        // Without a session these are not retried, so they fail as soon as the node stops.
+        List<? extends CompletableFuture<?>> calls = IntStream.range(0, 100)
+                .mapToObj(i -> group.client().propose(command(i + "=1"), TIMEOUT, false))
                 .toList();
         await(() -> group.status().commitIndex() >= before + 100 && state.index > before);
         FutureTask<Integer> closing = new FutureTask<>(() -> {

@@ -206,6 +206,7 @@ final class ServerConnection implements LinkConnection {
         @Override
         public ChannelHandler onWelcome(ChannelHandlerContext context, Handshake.Welcome welcome) {
             if (dialer.hello.getPurpose() == Hello.Purpose.OPERATOR
+                    && dialer.hello.getForwardedFor().isEmpty()
                     && !dialer.hello.getGroup().isEmpty()
                     && ServerKind.of(welcome.reply()) == ServerKind.COORDINATION) {
                 // A client port ignores the group, so a change that is meant for one would hit its cluster.

@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.NettyVersions;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.FormatVersions;
@@ -38,7 +39,11 @@ class LockArchitectureTest {
     /** Keeps the backends independent of each other and of the server's parts. */
     @ArchTest
     static final ArchRule LOCKS_KNOW_SESSIONS_AND_NOT_WHAT_IS_BELOW =
-            onlyKnow("io.balsa.lock", "io.balsa.lock.backend..");
+            onlyKnow("io.balsa.lock", "io.balsa.lock.partition", "io.balsa.statemachine.transaction");
+
+    @ArchTest
+    static final ArchRule PARTITIONS_KNOW_KEYS_AND_TRANSACTIONS =
+            onlyKnow("io.balsa.lock.partition", "io.balsa.statemachine.transaction");
 
     /**
      * An application with Balsa's own locks needs no client of another service, because only the package of that service uses it.
@@ -87,6 +92,7 @@ class LockArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(allowed)
                         .or(equivalentTo(Backoff.class))
                         .or(equivalentTo(Clock.class))
+                        .or(equivalentTo(DaemonThreads.class))
                         .or(equivalentTo(NettyVersions.class))
                         .or(equivalentTo(SystemClock.class)));
     }

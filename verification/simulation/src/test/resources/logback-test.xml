@@ -10,4 +10,5 @@
   <!-- What simulated servers complain of is in the trace. -->
   <logger name="io.balsa.raft" level="OFF"/>
   <logger name="io.balsa.statemachine" level="OFF"/>
+  <logger name="io.balsa.lock" level="OFF"/>
 </configuration>

@@ -1,6 +1,7 @@
 package io.balsa.simulation.planted;
 
 import io.balsa.simulation.Fault;
+import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.SimulationResult;
@@ -21,11 +22,15 @@ final class BugSearch {
     private final LongFunction<SimulationResult> simulation;
 
     /** @param faults the kinds of faults from which each seed draws its own mix; all if empty */
-    BugSearch(Set<Fault> faults, boolean withStores) {
+    BugSearch(Set<Fault> faults, PlantedBug.Scenario scenario) {
         SimulationOptions options = faults.isEmpty()
                 ? SimulationOptions.defaults()
                 : SimulationOptions.builder().faults(faults).build();
-        simulation = seed -> withStores ? SimulatedStores.run(seed, faults) : Simulator.run(seed, options);
+        simulation = seed -> switch (scenario) {
+            case CLUSTER -> Simulator.run(seed, options);
+            case STORES -> SimulatedStores.run(seed, faults);
+            case PARTITIONS -> SimulatedPartitions.run(seed);
+        };
     }
 
     /** The invariant that a seed breaks, if any. */

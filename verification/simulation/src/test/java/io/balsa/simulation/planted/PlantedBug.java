@@ -32,9 +32,18 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         faults = Set.copyOf(faults);
     }
 
-    /** Whether it takes a state on disk to find the bug. */
-    boolean needsStores() {
-        return name.startsWith("store ");
+    /** What must be simulated to find a bug. */
+    enum Scenario {
+        CLUSTER,
+        STORES,
+        PARTITIONS
+    }
+
+    Scenario scenario() {
+        if (name.startsWith("store ")) {
+            return Scenario.STORES;
+        }
+        return sources().get(0).startsWith("lock/") ? Scenario.PARTITIONS : Scenario.CLUSTER;
     }
 
     /** The source files that the bug changes. */

@@ -43,7 +43,8 @@ public final class PlantedBugs {
             "transactions",
             "sessions",
             "admission",
-            "links");
+            "links",
+            "partitions");
     private static final Pattern BUG = Pattern.compile("(.*) \\((.*)\\)(?: under (.*))?\n(.*)\n((?:.|\n)*)");
     private static final Pattern EDIT = Pattern.compile("(\\w+)(/.*)\n((?:-.*\n)+)((?:\\+.*\n)*)");
 

@@ -64,7 +64,7 @@ class PlantedBugsTest {
     @Order(1)
     void theSimulatorFindsTheBug(PlantedBug bug) throws Exception {
         Map<String, byte[]> classes = COMPILED.get(bug.name()).get();
-        BugSearch search = new BugSearch(bug.faults(), bug.needsStores());
+        BugSearch search = new BugSearch(bug.faults(), bug.scenario());
         Optional<BugSearch.Finding> finding;
         Planted planted = new Planted(classes);
         try {
@@ -106,12 +106,12 @@ class PlantedBugsTest {
                         .filter(bug -> written.containsKey(bug.name()))
                         .map(bug -> new Run(
                                 bug.faults(),
-                                bug.needsStores(),
+                                bug.scenario(),
                                 written.get(bug.name()).seed()))
                         .distinct())
-                .allSatisfy(run -> assertThat(new BugSearch(run.faults(), run.withStores()).run(run.seed()))
+                .allSatisfy(run -> assertThat(new BugSearch(run.faults(), run.scenario()).run(run.seed()))
                         .isEmpty());
     }
 
-    private record Run(Set<Fault> faults, boolean withStores, long seed) {}
+    private record Run(Set<Fault> faults, PlantedBug.Scenario scenario, long seed) {}
 }

@@ -3,6 +3,7 @@ package io.balsa.examples;
 import io.balsa.examples.discovery.TwoServices;
 import io.balsa.examples.lock.ThreeProcesses;
 import io.balsa.examples.order.ThreeShops;
+import io.balsa.examples.partitions.SharedOutbox;
 import io.balsa.examples.rocksdb.ThreeStores;
 import io.balsa.examples.springboot.ThreeInstances;
 import io.balsa.examples.springcloud.RollingRestart;
@@ -24,6 +25,8 @@ public final class Examples {
             ThreeProcesses::run,
             "order",
             ThreeShops::run,
+            "partitions",
+            SharedOutbox::run,
             "rocksdb",
             ThreeStores::run,
             "spring-boot",
@@ -40,7 +43,7 @@ public final class Examples {
             System.exit(EXAMPLES.get(arguments[0]).run(System.out) ? 0 : 1);
         }
         System.err.println(
-                "usage: ./balsa example NAME, where NAME is discovery, lock, order, rocksdb, spring-boot or spring-cloud");
+                "usage: ./balsa example NAME, where NAME is discovery, lock, order, partitions, rocksdb, spring-boot or spring-cloud");
         System.exit(2);
     }
 }

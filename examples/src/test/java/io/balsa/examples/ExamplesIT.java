@@ -59,6 +59,15 @@ class ExamplesIT {
     }
 
     @Test
+    void relaysShareAnOutboxThroughAKillAndAPause() throws Exception {
+        start("partitions");
+
+        assertThat(awaitExitCode()).as(Files.readString(out)).isZero();
+
+        assertThat(Files.readString(out)).contains("0 missing, 0 stale writes accepted");
+    }
+
+    @Test
     void threeStoresKeepEveryAcknowledgedWrite() throws Exception {
         start("rocksdb");
 

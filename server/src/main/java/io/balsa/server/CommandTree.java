@@ -8,6 +8,7 @@ import io.balsa.server.command.LeaderCommand;
 import io.balsa.server.command.LockCommand;
 import io.balsa.server.command.MapCommand;
 import io.balsa.server.command.MemberCommand;
+import io.balsa.server.command.PartitionCommand;
 import io.balsa.server.command.PreparedCommand;
 import io.balsa.server.command.RoleCommand;
 import io.balsa.server.command.SagaCommand;
@@ -48,6 +49,7 @@ final class CommandTree {
             CounterCommand.class,
             PreparedCommand.class,
             SagaCommand.class,
+            PartitionCommand.class,
             StatusCommand.class,
             HealthCommand.class,
             CapCommand.class,

@@ -107,6 +107,8 @@ class RightsOfCommandsTest {
             Map.entry("member replace", "administer | n1 n2"),
             Map.entry("member restore", "administer | n2"),
             Map.entry("member update", "administer | n1 127.0.0.1:7102"),
+            Map.entry("partition list", "read write | "),
+            Map.entry("partition show", "read write | a"),
             // Whoever finds a transaction of a dead client finishes it.
             Map.entry("prepared commit", " | g/1/1"),
             Map.entry("prepared forget", " | g/1/1"),

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "balsa bench",
         mixinStandardHelpOptions = true,
-        subcommands = {AsUsers.class, Compare.class},
+        subcommands = {AsUsers.class, Compare.class, Rebalancing.class},
         description = {
             "Measures Balsa and other replicated logs at the same work, in turns.",
             "Each trial is a JVM of its own with three nodes and one client, on the disk of the working directory. Compare"

@@ -5,6 +5,7 @@ import io.balsa.statemachine.session.Session;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -74,5 +75,10 @@ class AnnotationConfiguration {
     @Bean
     Elections balsaElections(Session session, BalsaProperties properties, ApplicationEventPublisher events) {
         return new Elections(session, properties.leadership().ttl(), events);
+    }
+
+    @Bean
+    PartitionedMethods balsaPartitionedMethods(Session session, ConfigurableListableBeanFactory beans) {
+        return new PartitionedMethods(session, beans);
     }
 }

@@ -1,6 +1,6 @@
-// The panels that show one lock, instance or saga of a list.
+// The panels that show one lock, instance, partition group or saga of a list.
 /* global Part, duration, element, healthOf, isLed, number, printable, shortened, show, weightOf */
-/* exported Panel, instancePanel, lockPanel, sagaPanel */
+/* exported Panel, groupPanel, instancePanel, lockPanel, sagaPanel */
 'use strict';
 
 // A part that is hidden until the reader opens an item. Closing it returns the focus to the button that opened it.
@@ -83,6 +83,26 @@ const STEP_STATES = {
   done: {text: 'done', style: 'good'},
   uncertain: {text: 'outcome unknown', style: 'bad'},
 };
+
+const groupPanel = new Panel('group', 'groups-prefix', async (read, panel) => {
+  if (!await isLed(read)) return;
+  const {partitions, instances} = await read(`/v1/partition?name=${encodeURIComponent(panel.item)}`);
+  panel.fill(partitions.map(partition => ({
+    key: String(partition.number),
+    cells: [
+      String(partition.number), partition.owner ?? {text: 'unowned', style: 'bad'}, {text: String(partition.token ?? ''), style: 'number'},
+      {text: shortened(partition.checkpoint ?? ''), style: 'number'}, number(partition.moves),
+      partition.next ? `assigned to ${partition.next}` : {text: shortened(partition.failure ?? ''), style: 'bad'},
+    ],
+  })));
+  panel.fill(instances.map((instance, index) => ({
+    key: `${index} ${instance.id}`,
+    cells: [
+      instance.id, instance.remainingMillis ? `${instance.state}, ${duration(instance.remainingMillis)} left` : instance.state,
+      number(instance.owned), number(instance.requestedCount),
+    ],
+  })), element('group-instances'));
+});
 
 const sagaPanel = new Panel('saga', 'sagas-name', async (read, panel) => {
   if (!await isLed(read)) return;

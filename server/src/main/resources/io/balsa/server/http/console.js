@@ -334,6 +334,23 @@ const services = new Part('services', async (read, part) => {
   else part.note(found.services.length > 0 ? '' : name === '' ? 'No service is registered.' : 'This service has no instances.');
 });
 
+const groups = new Part('groups', async (read, part) => {
+  if (!await isLed(read)) {
+    part.note(`There is no leader${part.isEmpty() ? '. Partitions are listed again when there is one.' : ', so this list is from before.'}`);
+    return;
+  }
+  const found = await read(`/v1/partitions?prefix=${encodeURIComponent(element('groups-prefix').value)}`);
+  const alarming = count => ({text: number(count), style: count > 0 ? 'bad' : ''});
+  part.fill(found.groups.map(group => ({
+    key: group.name,
+    cells: [
+      {text: group.name, action: event => groupPanel.open(group.name, group.name, event.target)},
+      number(group.count), number(group.liveInstances), alarming(group.unowned), alarming(group.failing), number(group.moves),
+    ],
+  })));
+  part.note(found.groups.length > 0 ? '' : 'There is no partition group.');
+});
+
 const sagas = new Part('sagas', async (read, part) => {
   if (!await isLed(read)) {
     part.note(`There is no leader${part.isEmpty() ? '. Sagas are listed again when there is one.' : ', so this list is from before.'}`);
@@ -366,7 +383,7 @@ new Part('leaders', async (read, part) => {
     : 'As this node has seen it since it started.');
 });
 
-for (const [id, part] of [['locks-prefix', locks], ['services-name', services], ['sagas-name', sagas]]) {
+for (const [id, part] of [['locks-prefix', locks], ['services-name', services], ['groups-prefix', groups], ['sagas-name', sagas]]) {
   element(id).addEventListener('input', () => part.refreshAfterTyping());
   element(id).form.addEventListener('submit', event => event.preventDefault());
 }

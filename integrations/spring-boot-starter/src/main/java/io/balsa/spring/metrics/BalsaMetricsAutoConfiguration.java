@@ -3,6 +3,7 @@ package io.balsa.spring.metrics;
 import io.balsa.lock.DistributedLock;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.spring.ConditionalOnBalsa;
+import io.balsa.spring.PartitionedMethods;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -40,5 +41,11 @@ public class BalsaMetricsAutoConfiguration {
     @ConditionalOnBean(DistributedLock.class)
     MeterBinder balsaLockMeters(Map<String, DistributedLock> locks) {
         return registry -> locks.forEach((name, own) -> new LockMeters(own, name).bindTo(registry));
+    }
+
+    @Bean
+    @ConditionalOnBean(PartitionedMethods.class)
+    MeterBinder balsaPartitionMeters(PartitionedMethods methods) {
+        return new PartitionMeters(methods);
     }
 }

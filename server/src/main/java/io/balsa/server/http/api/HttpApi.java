@@ -80,7 +80,8 @@ public final class HttpApi {
                             HttpLocks.ROUTES,
                             HttpServices.ROUTES,
                             HttpWatches.ROUTES,
-                            HttpSagas.ROUTES)
+                            HttpSagas.ROUTES,
+                            HttpPartitions.ROUTES)
                     .flatMap(List::stream)
                     .toList(),
             ESSENTIAL);

@@ -3,6 +3,7 @@ package io.balsa.server.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.lock.Partitions;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.Browser;
 import io.balsa.server.support.JarProcess;
@@ -117,6 +118,20 @@ class ConsoleTest {
                 "5,000",
                 "empty");
         browser.awaitText("#leaders tbody", text -> text.contains("n1"));
+    }
+
+    @Test
+    void aPartitionGroupIsShownWithItsOwnersAndFailures() {
+        try (Partitions outbox = Partitions.of(session, "outbox", 4).join(partition -> {
+            partition.checkpoint(4711);
+            if (partition.number() == 2) {
+                throw new IllegalStateException("<b>down</b>");
+            }
+        })) {
+            awaitAll("#groups", "outbox\t4\t1\t0\t1");
+            browser.click("#groups", "outbox");
+            awaitAll("#group", outbox.instanceId(), "4711", "<b>down</b>", "live");
+        }
     }
 
     @Test
@@ -239,6 +254,10 @@ class ConsoleTest {
         assertThat(focused()).isEqualTo("services-name");
         browser.press("no such service");
         browser.awaitText("#services .note", "This service has no instances."::equals);
+        browser.press(Browser.TAB);
+        assertThat(focused()).isEqualTo("groups-prefix");
+        browser.press("none");
+        browser.awaitText("#groups .note", "There is no partition group."::equals);
         browser.press(Browser.TAB);
         assertThat(focused()).isEqualTo("sagas-name");
         browser.press("none");

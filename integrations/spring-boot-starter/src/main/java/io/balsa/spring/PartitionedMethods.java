@@ -1,0 +1,179 @@
+package io.balsa.spring;
+
+import io.balsa.lock.Partition;
+import io.balsa.lock.PartitionWorker;
+import io.balsa.lock.Partitions;
+import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.port.DaemonThreads;
+import io.balsa.statemachine.session.Session;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Joins the groups of the methods with {@link Partitioned} while the application runs. Public only for the metrics; not for applications. */
+public final class PartitionedMethods implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
+    private record Group(Partitions.Builder builder, PartitionWorker worker) {}
+
+    private final Session session;
+    private final ConfigurableListableBeanFactory beans;
+    private final Map<String, Partitions> joined = new ConcurrentHashMap<>();
+
+    // Guarded by this.
+    private Map<String, Group> groups;
+    private boolean isRunning;
+
+    PartitionedMethods(Session session, ConfigurableListableBeanFactory beans) {
+        this.session = session;
+        this.beans = beans;
+    }
+
+    /** The names of the groups. */
+    public synchronized Set<String> names() {
+        afterSingletonsInstantiated();
+        return Set.copyOf(groups.keySet());
+    }
+
+    /** Empty while the application is stopped. */
+    public Optional<Partitions> find(String name) {
+        return Optional.ofNullable(joined.get(name));
+    }
+
+    @Override
+    public synchronized void afterSingletonsInstantiated() {
+        if (groups != null) {
+            return;
+        }
+        groups = new LinkedHashMap<>();
+        for (String bean : beans.getBeanNamesForType(Object.class, true, false)) {
+            Class<?> type =
+                    ScopedProxyUtils.isScopedTarget(bean) ? null : AutoProxyUtils.determineTargetClass(beans, bean);
+            if (type != null && !type.getName().startsWith("org.springframework.")) {
+                annotatedIn(type).forEach((method, annotation) -> add(bean, type, method, annotation));
+            }
+        }
+    }
+
+    private static Map<Method, Partitioned> annotatedIn(Class<?> type) {
+        try {
+            return MethodIntrospector.selectMethods(
+                    ClassUtils.getUserClass(type), (MethodIntrospector.MetadataLookup<Partitioned>)
+                            method -> AnnotatedElementUtils.findMergedAnnotation(method, Partitioned.class));
+        } catch (IllegalStateException | LinkageError missingClass) {
+            // A library's bean may name optional classes in its methods.
+            return Map.of();
+        }
+    }
+
+    private void add(String bean, Class<?> type, Method method, Partitioned annotation) {
+        try {
+            require(
+                    method.getReturnType() == void.class
+                            && List.of(method.getParameterTypes()).equals(List.of(Partition.class))
+                            && !Modifier.isStatic(method.getModifiers()),
+                    "the method must take a Partition, return void, and not be static");
+            require(beans.isSingleton(bean), "its bean is not a singleton");
+            String name = resolve(annotation.name());
+            require(!groups.containsKey(name), "another method has the group '" + name + "'");
+            String count = resolve(annotation.count());
+            require(count.matches("-?\\d{1,9}"), "the count '" + count + "' is not an integer");
+            Partitions.Builder builder = Partitions.of(session, name, Integer.parseInt(count))
+                    .revocationTimeout(duration(annotation.revocationTimeout()));
+            String id = resolve(annotation.instanceId());
+            // All instances would share an unresolved placeholder as their id, and only one would work.
+            require(!id.contains("${") && !name.contains("${"), "a placeholder has no value");
+            if (!id.isEmpty()) {
+                builder.instanceId(id, duration(annotation.restartWait()));
+            }
+            Method invocable = AopUtils.selectInvocableMethod(method, beans.getType(bean));
+            ReflectionUtils.makeAccessible(invocable);
+            groups.put(name, new Group(builder, partition -> invoke(invocable, beans.getBean(bean), partition)));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new StartFailure(
+                    "@Partitioned at " + GuardPostProcessor.nameOf(type, method) + " is wrong: " + e.getMessage() + ".",
+                    "Correct the method or the annotation.",
+                    e);
+        }
+    }
+
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    private String resolve(String text) {
+        return String.valueOf(beans.resolveEmbeddedValue(text));
+    }
+
+    private Duration duration(String text) {
+        return DurationStyle.detectAndParse(resolve(text));
+    }
+
+    private static void invoke(Method method, Object bean, Partition partition) throws Exception {
+        try {
+            method.invoke(bean, partition);
+        } catch (InvocationTargetException e) {
+            ReflectionUtils.rethrowException(e.getCause());
+        }
+    }
+
+    @Override
+    public synchronized void start() {
+        afterSingletonsInstantiated();
+        isRunning = true;
+        groups.forEach((name, group) -> joined.computeIfAbsent(name, same -> group.builder.join(group.worker)));
+    }
+
+    @Override
+    public void stop() {
+        List<Partitions> leaving;
+        synchronized (this) {
+            isRunning = false;
+            leaving = List.copyOf(joined.values());
+            joined.clear();
+        }
+        // In parallel, so that the timeouts, which bound each close, do not add up.
+        Uninterrupted.await(
+                CompletableFuture.allOf(leaving.stream()
+                        .map(group -> CompletableFuture.runAsync(
+                                group::close, task -> DaemonThreads.create("balsa-partition-close", task)
+                                        .start()))
+                        .toArray(CompletableFuture[]::new)),
+                Long.MAX_VALUE);
+    }
+
+    @Override
+    public synchronized boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public int getPhase() {
+        return Elections.PHASE;
+    }
+
+    @Override
+    public void destroy() {
+        stop();
+    }
+}

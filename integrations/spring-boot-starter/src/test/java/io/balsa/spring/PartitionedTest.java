@@ -1,0 +1,71 @@
+package io.balsa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.lock.Partition;
+import io.balsa.spring.metrics.BalsaMetricsAutoConfiguration;
+import io.balsa.statemachine.session.KeyValue;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+@Tag("slow")
+class PartitionedTest extends OneNodeTest {
+    static class Relay implements DisposableBean {
+        final CountDownLatch started = new CountDownLatch(3);
+        volatile boolean isDestroyed;
+
+        @Partitioned(name = "outbox", count = "${outbox.partitions}", instanceId = "relay-0")
+        void relay(Partition partition) throws InterruptedException {
+            started.countDown();
+            partition.awaitRevocation(Duration.ofHours(1));
+            partition.checkpoint(isDestroyed ? -1 : 7);
+        }
+
+        @Override
+        public void destroy() {
+            isDestroyed = true;
+        }
+    }
+
+    private static ApplicationContextRunner application(String count) {
+        return new ApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(BalsaAutoConfiguration.class, BalsaMetricsAutoConfiguration.class))
+                .withPropertyValues(
+                        "balsa.mode=client", "balsa.nodes=" + node.clientAddress(), "outbox.partitions=" + count)
+                .withBean(Relay.class);
+    }
+
+    @Test
+    void runsForEachPartitionAndStopsBeforeItsBeanAndTheSession() {
+        application("3").run(context -> {
+            context.getBean(Relay.class).started.await();
+            MeterRegistry meters = new SimpleMeterRegistry();
+            context.getBean("balsaPartitionMeters", MeterBinder.class).bindTo(meters);
+            assertThat(meters.get("balsa.partitions.owned")
+                            .tag("group", "outbox")
+                            .gauge()
+                            .value())
+                    .isEqualTo(3);
+        });
+
+        assertThat(observer.keyValues().get("partition/outbox/checkpoint/2").map(KeyValue::text))
+                .contains("7");
+    }
+
+    @Test
+    void anInvalidCountFailsTheStart() {
+        application("many").run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("Relay.relay")
+                .hasStackTraceContaining("the count 'many' is not an integer"));
+    }
+}

@@ -13,12 +13,8 @@ import io.balsa.raft.threads.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
-import java.util.TreeSet;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,8 +22,7 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Owns the state machine: applies committed entries in order, answers their proposals, and serves reads. A read waits until its index is
- * applied. The state machine may then park it, until a later entry has the answer. Every read ends when its time is over.
+ * Owns the state machine: applies committed entries in order, answers their proposals, and gives {@link StateReads} its turns between them.
  *
  * <p>A read whose index is applied is served on the client's own thread while this task sleeps. A hand-over to another thread and back
  * costs many times as much as the read.
@@ -50,9 +45,6 @@ final class Applier implements Task {
     private record Restore(ReceivedSnapshot snapshot) implements Work {}
 
     private record TakeSnapshot() implements Work {}
-
-    /** An answer for the watcher of a read. */
-    private record Told(ReadRequest read, byte[] answer) {}
 
     private static final int MAX_WORK_PER_TURN = 256;
     private static final int MAX_READS_AT_ONCE = 256;
@@ -86,12 +78,7 @@ final class Applier implements Task {
     /** Guards the state machine and the fields below that are not thread-safe. */
     private final StateMachineGate gate = new StateMachineGate();
 
-    private final long startNanos;
-    private final TreeSet<ReadRequest> byIndex;
-    private final TreeSet<ReadRequest> byDeadline;
-    private final List<Told> told = new ArrayList<>();
-    private final List<ReadRequest> replied = new ArrayList<>();
-    private final ReadBacklog backlog = new ReadBacklog();
+    private final StateReads reads;
 
     /** How many snapshots in the queue wait to be restored. */
     private final AtomicInteger restoring = new AtomicInteger();
@@ -143,12 +130,8 @@ final class Applier implements Task {
         this.clock = clock;
         this.wakeup = wakeup;
         this.driver = driver;
-        this.startNanos = clock.nanoTime();
-        this.appliedNanos = startNanos;
-        this.byIndex = new TreeSet<>(
-                Comparator.<ReadRequest>comparingLong(ReadRequest::atIndex).thenComparingLong(Request::arrival));
-        this.byDeadline = new TreeSet<>(Comparator.<ReadRequest>comparingLong(read -> read.remainingNanos(startNanos))
-                .thenComparingLong(Request::arrival));
+        this.appliedNanos = clock.nanoTime();
+        this.reads = new StateReads(stateMachine, clock, this::lastApplied);
         this.nextDeadlineMillis = stateMachine.nextDeadlineMillis();
         tellMembers();
     }
@@ -193,16 +176,16 @@ final class Applier implements Task {
     /**
      * Adds reads, which are served when an index is applied. From any thread.
      *
-     * @param reads must not change any more
+     * @param batch must not change any more
      */
-    void serve(long atIndex, List<ReadRequest> reads) {
+    void serve(long atIndex, List<ReadRequest> batch) {
         if (allowsConcurrentReads && atIndex <= lastApplied) {
-            Request.answerAll(reads, Collections.nCopies(reads.size(), new ClientResponse.Answer(lastApplied, EMPTY)));
+            Request.answerAll(batch, Collections.nCopies(batch.size(), new ClientResponse.Answer(lastApplied, EMPTY)));
             return;
         }
-        for (int from = 0; from < reads.size(); from += MAX_READS_AT_ONCE) {
+        for (int from = 0; from < batch.size(); from += MAX_READS_AT_ONCE) {
             serving.incrementAndGet();
-            queue.offer(new Serve(atIndex, reads.subList(from, Math.min(reads.size(), from + MAX_READS_AT_ONCE))));
+            queue.offer(new Serve(atIndex, batch.subList(from, Math.min(batch.size(), from + MAX_READS_AT_ONCE))));
         }
         wakeup.signal();
     }
@@ -224,13 +207,13 @@ final class Applier implements Task {
             if (hasEnded || stopping) {
                 return false;
             }
-            isParked = !serveNow(read);
+            isParked = !reads.serveNow(read);
             return true;
         } catch (Error failure) {
             read.abandon("its query failed: " + failure);
             throw failure;
         } finally {
-            waitingReads = byDeadline.size() + backlog.size();
+            waitingReads = reads.size();
             boolean isAwaited = gate.leave();
             if (isAwaited || isParked) {
                 // The applier also ends parked reads when their time is over.
@@ -280,7 +263,7 @@ final class Applier implements Task {
         } finally {
             // After a failure the state may be half changed.
             hasEnded |= hasFailed;
-            waitingReads = byDeadline.size() + backlog.size();
+            waitingReads = reads.size();
             gate.leave();
         }
     }
@@ -288,7 +271,7 @@ final class Applier implements Task {
     private int doWorkInside() {
         int work = 0;
         boolean applied = false;
-        backlog.beginTurn();
+        reads.beginTurn();
         if (snapshots.isDue()) {
             snapshots.cut(stateMachine, clock);
             work++;
@@ -322,19 +305,18 @@ final class Applier implements Task {
                 proposals.leadershipEndedBefore(ended.beforeTerm());
             } else if (next instanceof Serve serve) {
                 serving.decrementAndGet();
-                serveOrWait(serve);
+                reads.serveOrWait(serve.atIndex(), serve.reads());
                 work += serve.reads().size() - 1;
             } else if (next instanceof Forget forget) {
-                byDeadline.remove(forget.read());
-                end(forget.read(), "its client has ended it");
+                reads.forget(forget.read());
             }
         }
-        work += backlog.serve(clock, this::serveNow);
-        answerReplied();
+        work += reads.serveBacklog();
+        reads.answerReplied();
         if (applied) {
             driver.signal();
         }
-        return work + endOverdueReads();
+        return work + reads.endOverdue();
     }
 
     /** A snapshot that has become due is cut at the beginning of the next turn, which {@link #mayTakeLong} announces. */
@@ -351,9 +333,7 @@ final class Applier implements Task {
         try {
             long idle =
                     (unapplied.isEmpty() || waitsForLog()) && restoring.get() == 0 ? Long.MAX_VALUE : WRITER_POLL_NANOS;
-            return byDeadline.isEmpty()
-                    ? idle
-                    : Math.max(1, Math.min(idle, byDeadline.first().remainingNanos(clock.nanoTime())));
+            return Math.min(idle, reads.idleNanos());
         } finally {
             gate.leave();
         }
@@ -379,21 +359,10 @@ final class Applier implements Task {
         }
         hasEnded = true;
         try {
-            endParkedReads();
+            reads.abandonAll();
         } finally {
             gate.leave();
         }
-    }
-
-    private void endParkedReads() {
-        for (ReadRequest read : List.copyOf(byDeadline)) {
-            read.abandon("the node stopped");
-            if (read.parked() != null) {
-                read.parked().completeExceptionally(new IllegalStateException("the node stopped"));
-            }
-        }
-        byDeadline.clear();
-        byIndex.clear();
     }
 
     private void submit(Work work) {
@@ -445,7 +414,7 @@ final class Applier implements Task {
             tellProgress(entry);
         }
         proposals.tell();
-        serveReached();
+        reads.serveReached();
         return count;
     }
 
@@ -480,8 +449,8 @@ final class Applier implements Task {
             byte[] result = apply(entry);
             publish(entry.index());
             proposals.applied(entry.term(), entry.index(), result == null ? EMPTY : result);
-            answerReplied();
-            serveReached();
+            reads.answerReplied();
+            reads.serveReached();
             snapshots.applied(entry);
             tellProgress(entry);
             proposals.tellIfMany();
@@ -515,8 +484,8 @@ final class Applier implements Task {
         snapshots.restored(snapshot.metadata());
         tellMembers();
         snapshot.settled();
-        answerReplied();
-        serveReached();
+        reads.answerReplied();
+        reads.serveReached();
     }
 
     /** Publishes the deadline first: a thread that sees the new index must not see the old deadline. */
@@ -526,16 +495,6 @@ final class Applier implements Task {
             NEXT_DEADLINE.lazySet(this, deadline);
         }
         LAST_APPLIED.lazySet(this, appliedIndex);
-    }
-
-    private void serveReached() {
-        while (!byIndex.isEmpty() && byIndex.first().atIndex() <= lastApplied) {
-            ReadRequest read = byIndex.pollFirst();
-            byDeadline.remove(read);
-            if (!read.isAnswered() && !backlog.defers(read)) {
-                serveNow(read);
-            }
-        }
     }
 
     private byte[] apply(LogEntry entry) {
@@ -551,148 +510,4 @@ final class Applier implements Task {
         }
     }
 
-    private void serveOrWait(Serve serve) {
-        if (serve.atIndex() <= lastApplied) {
-            serveNow(serve.reads());
-            return;
-        }
-        for (ReadRequest read : serve.reads()) {
-            if (!read.isAnswered()) {
-                read.confirmedAt(serve.atIndex());
-                byIndex.add(read);
-                byDeadline.add(read);
-            }
-        }
-    }
-
-    /** Looks up many reads before it answers them, since removing many requests from their table costs hardly more than removing one. */
-    private void serveNow(List<ReadRequest> reads) {
-        List<ReadRequest> served = new ArrayList<>(reads.size());
-        List<ClientResponse> responses = new ArrayList<>(reads.size());
-        for (ReadRequest read : reads) {
-            if (!read.isAnswered() && !backlog.defers(read) && lookUp(read)) {
-                served.add(read);
-                responses.add(responseOf(read));
-            }
-        }
-        Request.answerAll(served, responses);
-        if (backlog.isDeferring() && reads.size() > 1) {
-            // Each read holds its answer, and the rest of the batch would keep all reads.
-            Collections.fill(reads, null);
-        }
-    }
-
-    /** @return false if it is parked */
-    private boolean serveNow(ReadRequest read) {
-        if (lookUp(read)) {
-            answer(read);
-            return true;
-        }
-        return false;
-    }
-
-    /** @return false if it is parked */
-    private boolean lookUp(ReadRequest read) {
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        try {
-            read.ask(stateMachine, this::tellLater, reply);
-        } catch (RuntimeException refused) {
-            // A query changes nothing, so its failure concerns its client only.
-            reply.completeExceptionally(refused);
-        }
-        read.park(reply);
-        for (int i = 0; i < told.size(); i++) {
-            backlog.count(told.get(i).answer());
-        }
-        tellWatchers();
-        if (reply.isDone()) {
-            backlog.count(reply.isCompletedExceptionally() ? null : reply.getNow(null));
-            return true;
-        }
-        byDeadline.add(read);
-        CompletableFuture<?> unused = reply.whenComplete((answer, failure) -> replied.add(read));
-        return false;
-    }
-
-    private void tellLater(ReadRequest read, byte[] answer) {
-        told.add(new Told(read, answer));
-    }
-
-    /** Gives the answers to watches, after the entry and with its index. Watches with the same answer share one object. */
-    private void tellWatchers() {
-        if (told.isEmpty()) {
-            return;
-        }
-        long now = clock.nanoTime();
-        ClientResponse.Answer answer = null;
-        for (Told each : told) {
-            if (answer == null || answer.answer() != each.answer()) {
-                answer = new ClientResponse.Answer(lastApplied, each.answer(), true);
-            }
-            if (!each.read().tell(answer, now)) {
-                each.read().answer(new ClientResponse.ReadTimedOut());
-                end(each.read(), "its client takes no more answers");
-            }
-        }
-        told.clear();
-    }
-
-    /** The state machine replies in the middle of an entry. The answers are given after it, with its index. */
-    private void answerReplied() {
-        tellWatchers();
-        if (replied.isEmpty()) {
-            return;
-        }
-        for (ReadRequest read : replied) {
-            byDeadline.remove(read);
-            answer(read);
-        }
-        replied.clear();
-    }
-
-    private void answer(ReadRequest read) {
-        read.answer(responseOf(read));
-    }
-
-    private ClientResponse responseOf(ReadRequest read) {
-        CompletableFuture<byte[]> reply = read.parked();
-        if (reply.isCompletedExceptionally()) {
-            return new ClientResponse.Invalid("the state machine refused the query: " + failureOf(reply));
-        }
-        byte[] answer = reply.getNow(EMPTY);
-        return new ClientResponse.Answer(lastApplied, answer == null ? EMPTY : answer);
-    }
-
-    private static String failureOf(CompletableFuture<byte[]> reply) {
-        return String.valueOf(reply.handle((answer, failure) -> failure).getNow(null));
-    }
-
-    private int endOverdueReads() {
-        if (byDeadline.isEmpty()) {
-            return 0;
-        }
-        long now = clock.nanoTime();
-        int ended = 0;
-        while (!byDeadline.isEmpty() && byDeadline.first().remainingNanos(now) <= 0) {
-            ReadRequest read = byDeadline.pollFirst();
-            if (read.postpone()) {
-                byDeadline.add(read);
-                continue;
-            }
-            ended++;
-            read.answer(new ClientResponse.ReadTimedOut());
-            end(read, "its time is over");
-        }
-        answerReplied();
-        return ended;
-    }
-
-    /** Lets the state machine forget a read that was answered. */
-    private void end(ReadRequest read, String reason) {
-        if (read.parked() == null) {
-            byIndex.remove(read);
-        } else {
-            read.parked().completeExceptionally(new CancellationException("the read has ended: " + reason));
-        }
-    }
 }

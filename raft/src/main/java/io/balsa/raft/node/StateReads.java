@@ -1,0 +1,239 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.StateMachine;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * Serves reads from the state machine. A read waits until its index is applied. The state machine may then park it, until a later entry has
+ * the answer. Every read ends when its time is over. Guarded by the {@link StateMachineGate} of the {@link Applier}.
+ */
+final class StateReads {
+    /** An answer for the watcher of a read. */
+    private record Told(ReadRequest read, byte[] answer) {}
+
+    private static final byte[] EMPTY = new byte[0];
+
+    private final StateMachine stateMachine;
+    private final Clock clock;
+    private final LongSupplier lastApplied;
+    private final TreeSet<ReadRequest> byIndex;
+    private final TreeSet<ReadRequest> byDeadline;
+    private final List<Told> told = new ArrayList<>();
+    private final List<ReadRequest> replied = new ArrayList<>();
+    private final ReadBacklog backlog = new ReadBacklog();
+
+    StateReads(StateMachine stateMachine, Clock clock, LongSupplier lastApplied) {
+        this.stateMachine = stateMachine;
+        this.clock = clock;
+        this.lastApplied = lastApplied;
+        long startNanos = clock.nanoTime();
+        this.byIndex = new TreeSet<>(
+                Comparator.<ReadRequest>comparingLong(ReadRequest::atIndex).thenComparingLong(Request::arrival));
+        this.byDeadline = new TreeSet<>(Comparator.<ReadRequest>comparingLong(read -> read.remainingNanos(startNanos))
+                .thenComparingLong(Request::arrival));
+    }
+
+    /** How many reads wait for their index or their turn, or are parked. */
+    int size() {
+        return byDeadline.size() + backlog.size();
+    }
+
+    /** How long until the next read times out; at least 1. */
+    long idleNanos() {
+        return byDeadline.isEmpty() ? Long.MAX_VALUE : Math.max(1, byDeadline.first().remainingNanos(clock.nanoTime()));
+    }
+
+    void beginTurn() {
+        backlog.beginTurn();
+    }
+
+    /** See {@link ReadBacklog#serve}. */
+    int serveBacklog() {
+        return backlog.serve(clock, this::serveNow);
+    }
+
+    /** Removes a read that its client has ended. */
+    void forget(ReadRequest read) {
+        byDeadline.remove(read);
+        end(read, "its client has ended it");
+    }
+
+    /** Serves the reads whose index has been applied. */
+    void serveReached() {
+        while (!byIndex.isEmpty() && byIndex.first().atIndex() <= lastApplied.getAsLong()) {
+            ReadRequest read = byIndex.pollFirst();
+            byDeadline.remove(read);
+            if (!read.isAnswered() && !backlog.defers(read)) {
+                serveNow(read);
+            }
+        }
+    }
+
+    /** Serves reads now, or once their index is applied. */
+    void serveOrWait(long atIndex, List<ReadRequest> reads) {
+        if (atIndex <= lastApplied.getAsLong()) {
+            serveNow(reads);
+            return;
+        }
+        for (ReadRequest read : reads) {
+            if (!read.isAnswered()) {
+                read.confirmedAt(atIndex);
+                byIndex.add(read);
+                byDeadline.add(read);
+            }
+        }
+    }
+
+    /** Looks up many reads before it answers them, since removing many requests from their table costs hardly more than removing one. */
+    private void serveNow(List<ReadRequest> reads) {
+        List<ReadRequest> served = new ArrayList<>(reads.size());
+        List<ClientResponse> responses = new ArrayList<>(reads.size());
+        for (ReadRequest read : reads) {
+            if (!read.isAnswered() && !backlog.defers(read) && lookUp(read)) {
+                served.add(read);
+                responses.add(responseOf(read));
+            }
+        }
+        Request.answerAll(served, responses);
+        if (backlog.isDeferring() && reads.size() > 1) {
+            // Each read holds its answer, and the rest of the batch would keep all reads.
+            Collections.fill(reads, null);
+        }
+    }
+
+    /** @return false if it is parked */
+    boolean serveNow(ReadRequest read) {
+        if (lookUp(read)) {
+            answer(read);
+            return true;
+        }
+        return false;
+    }
+
+    /** @return false if it is parked */
+    private boolean lookUp(ReadRequest read) {
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        try {
+            read.ask(stateMachine, this::tellLater, reply);
+        } catch (RuntimeException refused) {
+            // A query changes nothing, so its failure concerns its client only.
+            reply.completeExceptionally(refused);
+        }
+        read.park(reply);
+        for (int i = 0; i < told.size(); i++) {
+            backlog.count(told.get(i).answer());
+        }
+        tellWatchers();
+        if (reply.isDone()) {
+            backlog.count(reply.isCompletedExceptionally() ? null : reply.getNow(null));
+            return true;
+        }
+        byDeadline.add(read);
+        CompletableFuture<?> unused = reply.whenComplete((answer, failure) -> replied.add(read));
+        return false;
+    }
+
+    private void tellLater(ReadRequest read, byte[] answer) {
+        told.add(new Told(read, answer));
+    }
+
+    /** Gives the answers to watches, after the entry and with its index. Watches with the same answer share one object. */
+    private void tellWatchers() {
+        if (told.isEmpty()) {
+            return;
+        }
+        long now = clock.nanoTime();
+        ClientResponse.Answer answer = null;
+        for (Told each : told) {
+            if (answer == null || answer.answer() != each.answer()) {
+                answer = new ClientResponse.Answer(lastApplied.getAsLong(), each.answer(), true);
+            }
+            if (!each.read().tell(answer, now)) {
+                each.read().answer(new ClientResponse.ReadTimedOut());
+                end(each.read(), "its client takes no more answers");
+            }
+        }
+        told.clear();
+    }
+
+    /** The state machine replies in the middle of an entry. The answers are given after it, with its index. */
+    void answerReplied() {
+        tellWatchers();
+        if (replied.isEmpty()) {
+            return;
+        }
+        for (ReadRequest read : replied) {
+            byDeadline.remove(read);
+            answer(read);
+        }
+        replied.clear();
+    }
+
+    private void answer(ReadRequest read) {
+        read.answer(responseOf(read));
+    }
+
+    private ClientResponse responseOf(ReadRequest read) {
+        CompletableFuture<byte[]> reply = read.parked();
+        if (reply.isCompletedExceptionally()) {
+            return new ClientResponse.Invalid("the state machine refused the query: " + failureOf(reply));
+        }
+        byte[] answer = reply.getNow(EMPTY);
+        return new ClientResponse.Answer(lastApplied.getAsLong(), answer == null ? EMPTY : answer);
+    }
+
+    private static String failureOf(CompletableFuture<byte[]> reply) {
+        return String.valueOf(reply.handle((answer, failure) -> failure).getNow(null));
+    }
+
+    /** @return how many reads have timed out */
+    int endOverdue() {
+        if (byDeadline.isEmpty()) {
+            return 0;
+        }
+        long now = clock.nanoTime();
+        int ended = 0;
+        while (!byDeadline.isEmpty() && byDeadline.first().remainingNanos(now) <= 0) {
+            ReadRequest read = byDeadline.pollFirst();
+            if (read.postpone()) {
+                byDeadline.add(read);
+                continue;
+            }
+            ended++;
+            read.answer(new ClientResponse.ReadTimedOut());
+            end(read, "its time is over");
+        }
+        answerReplied();
+        return ended;
+    }
+
+    /** Lets the state machine forget a read that was answered. */
+    private void end(ReadRequest read, String reason) {
+        if (read.parked() == null) {
+            byIndex.remove(read);
+        } else {
+            read.parked().completeExceptionally(new CancellationException("the read has ended: " + reason));
+        }
+    }
+
+    /** Ends the waiting and parked reads, since the node stops. */
+    void abandonAll() {
+        for (ReadRequest read : List.copyOf(byDeadline)) {
+            read.abandon("the node stopped");
+            if (read.parked() != null) {
+                read.parked().completeExceptionally(new IllegalStateException("the node stopped"));
+            }
+        }
+        byDeadline.clear();
+        byIndex.clear();
+    }
+}

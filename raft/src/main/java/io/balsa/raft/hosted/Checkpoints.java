@@ -15,6 +15,6 @@ public interface Checkpoints {
     /** Like {@link #request}, for a checkpoint with the entries up to an index, in the form that a client saves as a backup. */
     CompletableFuture<SnapshotStorage.Source> requestBackup(long minIndex);
 
-    /** Whether the snapshot that is being written checksums a checkpoint, which takes as long as reading the whole store. Never blocks. */
-    boolean isChecksumming();
+    /** The size of the latest checkpoint, known before it is checksummed; 0 if none was made since the start. Never blocks. */
+    long checkpointBytes();
 }

@@ -96,17 +96,16 @@ final class Backpressure {
 
     /**
      * Whether the log is full by a margin, and a snapshot that will shorten it is on its way. Only work that finishes without further
-     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows. So does a leader
-     * that checksums a checkpoint, which may take minutes: the follower will need those entries anyway.
+     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows. A leader that
+     * checksums a checkpoint has to read the whole store, so it lets its log grow by that much more.
      */
     private boolean awaitsSnapshot(long marginBytes) {
         if (snapshotWriter.isEmpty()) {
             return false;
         }
         SnapshotWriter writer = snapshotWriter.get();
-        return excessBytes(writer.retention()) >= marginBytes
+        return excessBytes(writer.retention()) >= marginBytes + writer.retention().checkpointBytes()
                 && !writer.hasFailed()
-                && !writer.isChecksumming()
                 && (writer.isBusy() || isApplying.getAsBoolean());
     }
 

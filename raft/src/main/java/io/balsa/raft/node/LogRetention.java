@@ -1,8 +1,12 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
+import java.util.List;
 
 /**
  * Bounds the log in terms of the state's size: applies a {@link CompactionPolicy} to the actual sizes of the log and of the latest
@@ -99,7 +103,31 @@ final class LogRetention {
 
     /** Whether a snapshot was replaced so long ago that the log can't keep the entries after it any longer. */
     boolean isObsolete(long index) {
-        return index < snapshotIndex && excessBytesAfter(index) >= 0;
+        return index < snapshotIndex && excessBytesAfter(index) >= checkpointBytes();
+    }
+
+    /**
+     * By how much the log of a state on disk may exceed its limit for a follower's sake. Beyond that, a new checkpoint is cheaper than the
+     * entries. 0 for a state in memory, whose limit already grows with its snapshot.
+     */
+    long checkpointBytes() {
+        return snapshots instanceof Checkpoints checkpoints ? checkpoints.checkpointBytes() : 0;
+    }
+
+    /**
+     * Keeps the entries that followers of a state on disk lack, up to the same limit as during a transfer. A follower that has installed a large
+     * checkpoint needs many intervals to catch up. If the next snapshot deleted its entries, it would need one checkpoint after another.
+     *
+     * @param firstIndex where the log begins now
+     */
+    Input.SnapshotTaken spare(List<MemberProgress> followers, long firstIndex, Input.SnapshotTaken taken) {
+        long below = taken.compactBelow();
+        for (MemberProgress follower : checkpointBytes() > 0 ? followers : List.<MemberProgress>of()) {
+            if (follower.matchIndex() + 1 >= firstIndex && !isObsolete(follower.matchIndex())) {
+                below = Math.min(below, follower.matchIndex() + 1);
+            }
+        }
+        return new Input.SnapshotTaken(taken.metadata(), below, taken.isEarly());
     }
 
     private long excessBytesAfter(long index) {

@@ -92,9 +92,7 @@ final class NodeMachinery {
                         node.clock,
                         options,
                         limits.backupBytes(),
-                        // The log is far smaller than a store, so keeping it is cheaper than sending a newer
-                        // checkpoint.
-                        isOnDisk ? index -> false : snapshotWriter.orElseThrow().retention()::isObsolete,
+                        snapshotWriter.orElseThrow().retention()::isObsolete,
                         slot,
                         reports,
                         freshSnapshots())));

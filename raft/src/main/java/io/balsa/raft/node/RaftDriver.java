@@ -92,6 +92,7 @@ final class RaftDriver implements Task {
     private final Applier applier;
     private final Backpressure backpressure;
     private final Optional<SnapshotTransfer> snapshots;
+    private final Optional<LogRetention> retention;
     private final Reports reports;
     private final Clock clock;
     private final ReadLease lease;
@@ -170,6 +171,7 @@ final class RaftDriver implements Task {
         this.backpressure =
                 new Backpressure(logWriter, parts.snapshotWriter(), () -> applier.lastApplied() < core.commitIndex());
         this.snapshots = parts.snapshots();
+        this.retention = parts.snapshotWriter().map(SnapshotWriter::retention);
         this.reports = parts.reports();
         this.steppedApplied = parts.applier().lastApplied();
         this.clock = parts.clock();
@@ -350,6 +352,9 @@ final class RaftDriver implements Task {
         while (work < MAX_EVENTS_PER_TURN && (report = reports.poll()) != null) {
             work++;
             unsettled |= report instanceof Input.SnapshotReceived;
+            if (report instanceof Input.SnapshotTaken taken && retention.isPresent()) {
+                report = retention.get().spare(core.progress(), core.firstIndex(), taken);
+            }
             core.step(report);
         }
         return work;

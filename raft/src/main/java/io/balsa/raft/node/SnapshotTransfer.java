@@ -88,7 +88,10 @@ final class SnapshotTransfer implements Task {
     /** Peers that no snapshot could be sent to, and the time at which the core learns of it. The core then asks again. */
     private final Map<NodeId, Long> failures = new TreeMap<>();
 
-    /** Peers whose last transfer became obsolete. The next one goes on as long as it makes progress, or they might never catch up. */
+    /**
+     * Peers whose last transfer became obsolete, and that might never catch up. Their next snapshot goes on as long as it makes progress. A
+     * checkpoint may take hours, so it stays limited by the log, and is freed of the rate limit instead: the entries would come faster too.
+     */
     private final Set<NodeId> outrun = new TreeSet<>();
 
     /** The bytes of the chunks that are on their way to followers and to clients. */
@@ -319,22 +322,31 @@ final class SnapshotTransfer implements Task {
                 LOG.warn("{} does not take the snapshot at index {}; trying again", peer, sender.index());
                 end(peer);
                 work++;
-            } else if (!outrun.contains(peer) && isObsolete.test(sender.index())) {
+            } else if ((checkpoints.isPresent() || !outrun.contains(peer)) && isObsolete.test(sender.index())) {
                 // The leader keeps all entries after a snapshot that it sends, so a slow transfer would fill its disk.
                 LOG.warn(
-                        "{} receives the snapshot at index {} more slowly than the log grows; sending a newer one, and keeping"
-                                + " the log until that has arrived. Check its disk and network, and the limit on the rate of snapshots",
+                        "{} receives the snapshot at index {} more slowly than the log grows; sending a newer one, {}."
+                                + " Check its disk and network, and the limit on the rate of snapshots",
                         peer,
-                        sender.index());
+                        sender.index(),
+                        checkpoints.isPresent() ? "without a rate limit" : "and keeping the log until that has arrived");
                 end(peer);
                 outrun.add(peer);
                 work++;
-            } else if (!paused && sender.isReady(now) && rateLimit.nanosUntilFree(now) <= 0) {
+            } else if (!paused && sender.isReady(now) && nanosUntilAllowed(sender, now) <= 0) {
                 sendPart(sender, now);
                 work++;
             }
         }
         return work;
+    }
+
+    private boolean isRateLimited(SnapshotSender sender) {
+        return checkpoints.isEmpty() || !outrun.contains(sender.send().peer());
+    }
+
+    private long nanosUntilAllowed(SnapshotSender sender, long now) {
+        return isRateLimited(sender) ? rateLimit.nanosUntilFree(now) : 0;
     }
 
     private List<SnapshotSender> inTurn() {
@@ -351,7 +363,9 @@ final class SnapshotTransfer implements Task {
         lastServed = sender.send().peer();
         try {
             Message.InstallSnapshot part = sender.next(now);
-            rateLimit.take(part.data().length, now);
+            if (isRateLimited(sender)) {
+                rateLimit.take(part.data().length, now);
+            }
             transport.send(part);
             transport.flush();
         } catch (SnapshotDamagedException damage) {
@@ -409,7 +423,7 @@ final class SnapshotTransfer implements Task {
                 idle = Math.min(idle, sender.nanosUntilStalled(stallNanos, now));
                 continue;
             }
-            idle = Math.min(idle, Math.max(rateLimit.nanosUntilFree(now), sender.nanosUntilReady(now)));
+            idle = Math.min(idle, Math.max(nanosUntilAllowed(sender, now), sender.nanosUntilReady(now)));
         }
         if (checkpoints.isPresent()) {
             idle = Math.min(idle, checkpoints.get().idleNanos(now));

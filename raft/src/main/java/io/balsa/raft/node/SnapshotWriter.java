@@ -2,7 +2,6 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.SnapshotMetadata;
-import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
@@ -101,11 +100,6 @@ final class SnapshotWriter implements Task {
     /** Whether a snapshot is being written. */
     boolean isBusy() {
         return waiting.get() != null;
-    }
-
-    /** See {@link Checkpoints#isChecksumming}. */
-    boolean isChecksumming() {
-        return storage instanceof Checkpoints checkpoints && checkpoints.isChecksumming();
     }
 
     /** The heap that only the snapshot that is being written keeps alive, in bytes. */

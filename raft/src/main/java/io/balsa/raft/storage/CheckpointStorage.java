@@ -9,6 +9,7 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
     private final Runnable closeStore;
-    private volatile boolean isChecksumming;
+    private volatile long checkpointBytes;
 
     // Guarded by this.
     private final List<Request> requests = new ArrayList<>();
@@ -94,8 +95,8 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     }
 
     @Override
-    public boolean isChecksumming() {
-        return isChecksumming;
+    public long checkpointBytes() {
+        return checkpointBytes;
     }
 
     /**
@@ -104,12 +105,12 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
      * @param progress see {@link CheckpointManifest#of}
      */
     void offer(Path files, byte[] sessions, Flushable progress) throws IOException {
-        isChecksumming = true;
-        try {
-            add(files, CheckpointManifest.of(files, sessions, progress));
-        } finally {
-            isChecksumming = false;
+        long bytes = 0;
+        for (Path path : StoreDirectory.walk(files)) {
+            bytes += Files.isRegularFile(path) ? Files.size(path) : 0;
         }
+        checkpointBytes = bytes;
+        add(files, CheckpointManifest.of(files, sessions, progress));
     }
 
     private synchronized void add(Path files, CheckpointManifest manifest) {

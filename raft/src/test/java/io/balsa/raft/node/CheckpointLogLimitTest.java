@@ -1,0 +1,201 @@
+package io.balsa.raft.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.memory.MemorySnapshotStorage;
+import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.storage.DiskMachine;
+import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.storage.Syncer;
+import io.balsa.raft.threads.Signal;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The leader's log may exceed its limit by the size of a checkpoint: while that is checksummed, sent, and followed by the entries after it. */
+class CheckpointLogLimitTest {
+    private static final NodeId LEADER = NodeId.of("n1");
+    private static final NodeId FOLLOWER = NodeId.of("n2");
+    private static final int CHECKPOINT_BYTES = 10_000;
+    private static final long INTERVAL = 1 << 20;
+    private static final long LIMIT = INTERVAL + LogRetention.MIN_SLACK_BYTES + CHECKPOINT_BYTES;
+
+    private static final class Store implements DiskState {
+        private byte[] position;
+
+        @Override
+        public byte[] position() {
+            return position;
+        }
+
+        @Override
+        public List<byte[]> apply(List<Command> commands, byte[] newPosition) {
+            position = newPosition;
+            return List.of();
+        }
+
+        @Override
+        public void sync() {}
+
+        @Override
+        public void checkpoint(Path target) throws IOException {
+            Files.write(Files.createDirectories(target).resolve("data"), new byte[CHECKPOINT_BYTES]);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Runs an action at each write, which a checkpoint also makes before it checksums a file. */
+    private record Observed(StateMachine.Snapshot cut, Runnable onWrite) implements StateMachine.Snapshot {
+        @Override
+        public long index() {
+            return cut.index();
+        }
+
+        @Override
+        public void writeTo(OutputStream output) throws IOException {
+            cut.writeTo(new FilterOutputStream(output) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    onWrite.run();
+                    out.write(bytes, offset, length);
+                }
+            });
+        }
+
+        @Override
+        public void close() {
+            cut.close();
+        }
+    }
+
+    private final TestLog log = new TestLog();
+    private final Signal wakeup = () -> {};
+    private final Reports reports = new Reports(wakeup);
+    private DiskMachine<Store> machine;
+    private SnapshotStorage storage;
+    private LogRetention retention;
+    private SnapshotWriter writer;
+
+    @BeforeEach
+    void open(@TempDir Path data) {
+        machine = new DiskMachine<>(directory -> new Store(), new StoreDirectory(data, Syncer.DISK), "group", "");
+        storage = machine.open(log, new MemorySnapshotStorage());
+        retention = new LogRetention(new CompactionPolicy(INTERVAL, 1 << 20, 0), log, storage);
+        writer = new SnapshotWriter(storage, retention, Long.MAX_VALUE, () -> 0, wakeup, reports);
+    }
+
+    @AfterEach
+    void close() {
+        storage.close();
+    }
+
+    /** Appends and applies one entry, and takes a snapshot. */
+    private Input.SnapshotTaken advance(Runnable onWrite) {
+        long index = log.lastIndex() + 1;
+        List<LogEntry> entries = List.of(new LogEntry(index, 1, EntryType.NO_OP, 0, new byte[0]));
+        log.append(entries);
+        machine.applyAll(entries);
+        writer.submit(new SnapshotWriter.Cut(
+                new Observed(machine.cutSnapshot(), onWrite),
+                new SnapshotMetadata(index, 1, 0, Configuration.of(List.of(LEADER))),
+                false,
+                false));
+        writer.doWork();
+        return (Input.SnapshotTaken) reports.poll();
+    }
+
+    private void makeCheckpoint(Runnable onWrite) {
+        CompletableFuture<SnapshotStorage.Source> checkpoint = ((Checkpoints) storage).request();
+        advance(onWrite);
+        assertThat(checkpoint).isCompleted();
+        checkpoint.join().close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, false", "0, true"})
+    void commandsAreAcceptedDuringTheChecksumsUntilTheLogIsAtItsLimit(long excess, boolean isRejected) {
+        log.setBytesPerEntry(LIMIT + excess);
+        Backpressure backpressure =
+                new Backpressure(new LogWriter(log, 1 << 20, () -> 0, wakeup, wakeup), Optional.of(writer), () -> true);
+        List<Boolean> rejects = new ArrayList<>();
+        makeCheckpoint(() -> rejects.add(backpressure.rejection().isPresent()));
+        assertThat(rejects).containsOnly(isRejected);
+        assertThat(backpressure.rejection()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 2", "0, 3"})
+    void aFollowerThatCatchesUpKeepsItsEntriesUntilTheLogIsAtItsLimit(long excess, long firstKept) {
+        makeCheckpoint(() -> {});
+        log.setBytesPerEntry(LIMIT + excess);
+        Input.SnapshotTaken taken = advance(() -> {});
+        List<MemberProgress> followers = List.of(new MemberProgress(FOLLOWER, true, 1, false, "REPLICATE", 0, 0, false));
+        assertThat(retention.spare(followers, 1, taken).compactBelow()).isEqualTo(firstKept);
+        assertThat(retention.spare(followers, 3, taken)).as("its entries are gone already").isEqualTo(taken);
+    }
+
+    @Test
+    void everyTransferEndsAtTheLimitOfTheLogAndTheNextHasNoRateLimit() {
+        List<Message> sent = new ArrayList<>();
+        SnapshotTransfer transfer = new SnapshotTransfer(
+                LEADER,
+                storage,
+                new RecordingTransport(sent),
+                () -> 0,
+                RaftOptions.builder().maxSnapshotBytesPerSecond(1 << 10).build(),
+                Long.MAX_VALUE,
+                retention::isObsolete,
+                wakeup,
+                reports,
+                new TestFreshSnapshots());
+        List<Integer> chunks = new ArrayList<>();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            log.setBytesPerEntry(LIMIT - 1);
+            List<Ready.Send> sends = List.of(new Ready.Send(FOLLOWER, 1, 0));
+            transfer.carryOut(new Ready.Snapshots(sends, List.of(), List.of(), List.of(), Optional.empty(), 0));
+            transfer.doWork();
+            long index = advance(() -> {}).metadata().index();
+            transfer.doWork();
+            advance(() -> {});
+            sent.clear();
+            var responses = List.of(new Message.InstallSnapshotResponse(FOLLOWER, LEADER, 1, index, 0));
+            transfer.carryOut(new Ready.Snapshots(List.of(), List.of(), List.of(), responses, Optional.empty(), 0));
+            for (int turn = 0; turn < 3; turn++) {
+                transfer.doWork();
+            }
+            chunks.add(sent.size());
+            assertThat(reports.poll()).isNull();
+
+            log.setBytesPerEntry(LIMIT);
+            transfer.doWork();
+            assertThat(reports.poll()).isEqualTo(new Input.SnapshotSendEnded(FOLLOWER));
+        }
+        assertThat(chunks).as("while the clock stands still").containsExactly(1, 3);
+    }
+}

@@ -46,7 +46,12 @@ public final class ScratchDirectory {
 
     /** Deletes it and all that is in it. */
     public void delete() throws IOException {
-        try (Stream<Path> all = Files.walk(path)) {
+        delete(path);
+    }
+
+    /** Deletes a directory and all that is in it. */
+    public static void delete(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             all.sorted(Comparator.reverseOrder()).forEach(file -> {
                 try {
                     Files.delete(file);

@@ -6,6 +6,7 @@ import io.balsa.bench.ReplicationBenchmark;
 import io.balsa.bench.replication.ReplicationProduct;
 import io.balsa.bench.users.AsUsers;
 import io.balsa.bench.users.Compare;
+import io.balsa.bench.users.Stores;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "balsa bench",
         mixinStandardHelpOptions = true,
-        subcommands = {AsUsers.class, Compare.class, Rebalancing.class},
+        subcommands = {AsUsers.class, Compare.class, Rebalancing.class, Stores.class},
         description = {
             "Measures Balsa and other replicated logs at the same work, in turns.",
             "Each trial is a JVM of its own with three nodes and one client, on the disk of the working directory. Compare"

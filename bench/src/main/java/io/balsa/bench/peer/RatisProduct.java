@@ -4,6 +4,7 @@ import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.assembly.LocalPorts;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,10 +37,11 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Apache Ratis: gRPC and a segmented log. */
 final class RatisProduct extends PeerProduct {
+    static final String NAME = "ratis";
 
     @Override
     public String name() {
-        return "ratis";
+        return NAME;
     }
 
     @Override
@@ -59,10 +61,7 @@ final class RatisProduct extends PeerProduct {
         List<Integer> ports = LocalPorts.free(setting.nodes());
         List<RaftPeer> members = new ArrayList<>();
         for (int port : ports) {
-            members.add(RaftPeer.newBuilder()
-                    .setId("n" + (members.size() + 1))
-                    .setAddress("127.0.0.1:" + port)
-                    .build());
+            members.add(memberAt(members.size() + 1, port));
         }
         RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), members);
         Map<RaftPeerId, RaftServer> servers = new HashMap<>();
@@ -71,7 +70,7 @@ final class RatisProduct extends PeerProduct {
             RaftPeerId id = members.get(node).getId();
             RaftServer server = RaftServer.newBuilder()
                     .setGroup(group)
-                    .setProperties(properties(setting, id, ports.get(node)))
+                    .setProperties(properties(setting.durability(), setting.directory(), id, ports.get(node)))
                     .setServerId(id)
                     .setOption(RaftStorage.StartupOption.FORMAT)
                     .setStateMachine(new Counter(elected))
@@ -86,14 +85,18 @@ final class RatisProduct extends PeerProduct {
         return new Submission(leader, group.getGroupId());
     }
 
-    private static RaftProperties properties(Setting setting, RaftPeerId id, int port) {
+    static RaftPeer memberAt(int number, int port) {
+        return RaftPeer.newBuilder().setId("n" + number).setAddress("127.0.0.1:" + port).build();
+    }
+
+    static RaftProperties properties(Durability durability, Path directory, RaftPeerId id, int port) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftServerConfigKeys.setStorageDir(
-                properties, List.of(setting.directory().resolve(id.toString()).toFile()));
-        RaftServerConfigKeys.Log.setUseMemory(properties, setting.durability() == Durability.MEMORY);
+                properties, List.of(directory.resolve(id.toString()).toFile()));
+        RaftServerConfigKeys.Log.setUseMemory(properties, durability == Durability.MEMORY);
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(3, TimeUnit.SECONDS));
         RaftServerConfigKeys.Write.setElementLimit(properties, 40_960);
@@ -102,7 +105,7 @@ final class RatisProduct extends PeerProduct {
     }
 
     /** Gives commands to the leader as a client's requests, each with a number of its own. */
-    private static final class Submission implements PeerGroup.Replicator {
+    static final class Submission implements PeerGroup.Replicator {
 
         private final RaftServer leader;
         private final RaftGroupId group;

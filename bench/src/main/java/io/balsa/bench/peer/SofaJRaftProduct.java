@@ -29,12 +29,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** SOFAJRaft: a pipeline of Disruptors, Bolt over Netty, and a log in RocksDB. */
 final class SofaJRaftProduct extends PeerProduct {
+    static final String NAME = "sofa-jraft";
 
     private static final int RUNNING_ELECTION_TIMEOUT_MILLIS = 10_000;
 
     @Override
     public String name() {
-        return "sofa-jraft";
+        return NAME;
     }
 
     @Override
@@ -52,35 +53,48 @@ final class SofaJRaftProduct extends PeerProduct {
 
     @Override
     PeerGroup.Replicator start(Setting setting, OpenParts parts) throws Exception {
+        Configuration members = membersAt(LocalPorts.free(setting.nodes()));
+        List<Node> nodes = new ArrayList<>();
+        CompletableFuture<PeerId> elected = new CompletableFuture<>();
+        for (PeerId member : members.getPeers()) {
+            Path directory = Files.createDirectories(setting.directory().resolve("n" + (nodes.size() + 1)));
+            NodeOptions options = options(setting.durability(), members, directory);
+            options.setFsm(new Counter(member, elected));
+            nodes.add(startNode(member, options, parts));
+        }
+        return replicator(awaitLeader(elected, nodes));
+    }
+
+    /** Must be the first call to SOFAJRaft. */
+    static Configuration membersAt(List<Integer> ports) {
         // Its messages were generated for a Protobuf that today's refuses unless told otherwise.
         System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         // Its own way of finding a logger needs an old Logback.
         System.setProperty("sofa.middleware.log.disable", "true");
         Configuration members = new Configuration();
-        for (int port : LocalPorts.free(setting.nodes())) {
+        for (int port : ports) {
             members.addPeer(new PeerId("127.0.0.1", port));
         }
-        List<Node> nodes = new ArrayList<>();
-        CompletableFuture<PeerId> elected = new CompletableFuture<>();
-        for (PeerId member : members.getPeers()) {
-            Path directory = Files.createDirectories(setting.directory().resolve("n" + (nodes.size() + 1)));
-            NodeOptions options = options(setting, members, directory);
-            options.setFsm(new Counter(member, elected));
-            nodes.add(startNode(member, options, parts));
-        }
+        return members;
+    }
+
+    static Node awaitLeader(CompletableFuture<PeerId> elected, List<Node> nodes) throws Exception {
         PeerId first = elected.get(START_LIMIT.toSeconds(), TimeUnit.SECONDS);
         // Under full load a second, its default, passes without a heartbeat, and the measured leader would step
         // down.
         nodes.forEach(node -> node.resetElectionTimeoutMs(RUNNING_ELECTION_TIMEOUT_MILLIS));
-        Node leader = nodes.get(members.getPeers().indexOf(first));
+        return nodes.stream().filter(node -> node.getNodeId().getPeerId().equals(first)).findFirst().orElseThrow();
+    }
+
+    static PeerGroup.Replicator replicator(Node leader) {
         return (command, completion) -> leader.apply(new Task(
                 ByteBuffer.wrap(command),
                 status -> completion.done(status.isOk() ? null : new IllegalStateException(status.toString()))));
     }
 
-    private static NodeOptions options(Setting setting, Configuration members, Path directory) {
+    static NodeOptions options(Durability durability, Configuration members, Path directory) {
         RaftOptions raft = new RaftOptions();
-        raft.setSync(setting.durability() == Durability.FSYNC);
+        raft.setSync(durability == Durability.FSYNC);
         NodeOptions options = new NodeOptions();
         options.setRaftOptions(raft);
         options.setInitialConf(members);
@@ -91,7 +105,7 @@ final class SofaJRaftProduct extends PeerProduct {
     }
 
     /** The service would make the same executors itself, but never end them. */
-    private static Node startNode(PeerId member, NodeOptions options, OpenParts parts) {
+    static Node startNode(PeerId member, NodeOptions options, OpenParts parts) {
         ExecutorService raftExecutor = executor("raft-rpc-", options.getRaftRpcThreadPoolSize());
         parts.add(raftExecutor::shutdownNow);
         ExecutorService clientExecutor = executor("cli-rpc-", options.getCliRpcThreadPoolSize());

@@ -4,14 +4,18 @@ import io.balsa.bench.Latencies;
 import io.balsa.bench.Products;
 import io.balsa.bench.ScratchDirectory;
 import io.balsa.bench.Window;
+import io.balsa.bench.balsa.BalsaStores;
 import io.balsa.bench.balsa.EmbeddedGroup;
 import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.bench.keyvalue.ValueWriter;
 import io.balsa.bench.lock.Backend;
+import io.balsa.bench.peer.PeerStores;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.bench.replication.Setting.Network;
+import io.balsa.bench.store.RocksStore;
+import io.balsa.bench.store.StoreGroup;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
@@ -71,7 +75,9 @@ final class Deployment {
             ScratchDirectory scratch = ScratchDirectory.create();
             deployment.parts.push(scratch::delete);
             Path directory = scratch.path().toAbsolutePath();
-            if (setup.isGroup()) {
+            if (setup == Work.Setup.GROUP_OF_STORES) {
+                deployment.putInto(deployment.keep(startStores(product, 3, directory)));
+            } else if (setup.isGroup()) {
                 deployment.startGroup(setup, product, directory);
             } else {
                 deployment.startServers(setup, product, directory);
@@ -98,6 +104,15 @@ final class Deployment {
                 });
         byte[] command = product.endsWith(Work.LARGE) ? LARGE_CONTENT : CONTENT;
         replicate = completion -> group.submit(command, completion);
+    }
+
+    /** Returns when the group has a leader. */
+    static StoreGroup startStores(String product, int members, Path directory) throws Exception {
+        return Work.isBalsa(product) ? BalsaStores.start(members, directory) : PeerStores.start(product, members, directory);
+    }
+
+    private void putInto(StoreGroup group) {
+        replicate = completion -> group.submit(RocksStore.put(next(MANY_KEYS) * 7919L % MANY_KEYS, CONTENT.length), completion);
     }
 
     private void startServers(Work.Setup setup, String product, Path directory) throws Exception {
@@ -180,7 +195,7 @@ final class Deployment {
     /** Does what must precede the work, and returns its asynchronous operation. */
     Window.Operation prepare(Work work) throws TimeoutException {
         return switch (work) {
-            case REPLICATE_DURABLY, REPLICATE_IN_MEMORY -> replicate;
+            case REPLICATE_DURABLY, REPLICATE_IN_MEMORY, REPLICATE_STORE -> replicate;
             case PUT, SECURED, SESSIONS -> put(KEYS);
             case LOCK -> completion -> client.lock("lock-" + next(LOCKS), completion);
             case LEASE, EMBEDDED_LEASE, HANDOVER -> locks == null ? prepare(Work.LOCK) : this::lease;

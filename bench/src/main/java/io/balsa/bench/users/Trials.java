@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
@@ -42,7 +43,7 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
                         case SERVERS -> Work.isBalsa(trial.product()) ? 3 : 1;
                         case SECURED_SERVERS -> 1.5;
                         case EMBEDDED_NODES -> Work.isBalsa(trial.product()) ? 2 : 1;
-                        case GROUP_ON_DISK, GROUP_IN_MEMORY -> 1;
+                        case GROUP_ON_DISK, GROUP_IN_MEMORY, GROUP_OF_STORES -> 1;
                     };
             return (int) Math.ceil(factor * warmUp);
         }
@@ -115,37 +116,50 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
     }
 
     private boolean run(Trial trial, int round, Figures figures, PrintWriter out) {
-        Path log = directory.resolve(trial.name().replaceAll("[^a-zA-Z0-9]+", "-") + "-" + round + ".log");
-        try {
-            for (IterationResult iteration : fork(trial, log)) {
-                iteration.getSecondaryResults().forEach((name, figure) -> {
-                    if (name.contains("/")) {
-                        figures.put(round, trial.product(), name, figure.getScore());
-                    }
-                });
-            }
-        } catch (RunnerException e) {
-            out.printf(Locale.ROOT, "  failed, see %s%n", log);
-            return false;
-        }
-        List<Case> failed = trial.cases().stream()
-                .filter(what -> has(figures, trial, what, UserBenchmark.FAILED, round))
-                .toList();
-        failed.forEach(what -> out.printf(Locale.ROOT, "  %s failed, see %s%n", what.label(), log));
-        return failed.isEmpty();
-    }
-
-    private List<IterationResult> fork(Trial trial, Path log) throws RunnerException {
-        Optional<Path> jar = Optional.ofNullable(jars.get(trial.product())).map(Path::toAbsolutePath);
-        Runner runner = new Runner(new OptionsBuilder()
+        ChainedOptionsBuilder benchmark = new OptionsBuilder()
                 .include(Pattern.quote(UserBenchmark.class.getName()))
-                .param("product", trial.product())
                 .param("cases", trial.cases().stream().map(Case::key).collect(Collectors.joining(" ")))
                 .param("warmUpSeconds", String.valueOf(timing.warmUpOf(trial)))
                 .param("settleSeconds", String.valueOf(timing.settle()))
                 .param("measuredSeconds", String.valueOf(timing.measure()))
                 .param("perProcess", String.valueOf(perProcess))
-                .measurementIterations(1 + trial.cases().size())
+                .measurementIterations(1 + trial.cases().size());
+        if (!fork(benchmark, trial.name(), trial.product(), round, figures, out)) {
+            return false;
+        }
+        List<Case> failed = trial.cases().stream()
+                .filter(what -> has(figures, trial, what, UserBenchmark.FAILED, round))
+                .toList();
+        failed.forEach(what -> out.printf(Locale.ROOT, "  %s failed, see %s%n", what.label(), logOf(trial.name(), round)));
+        return failed.isEmpty();
+    }
+
+    private Path logOf(String trial, int round) {
+        return directory.resolve(trial.replaceAll("[^a-zA-Z0-9]+", "-") + "-" + round + ".log");
+    }
+
+    /** Runs a benchmark in a JVM of its own, adds its findings to the figures, and returns whether it succeeded. */
+    boolean fork(ChainedOptionsBuilder benchmark, String trial, String product, int round, Figures figures, PrintWriter out) {
+        Path log = logOf(trial, round);
+        try {
+            for (IterationResult iteration : fork(benchmark, product, log)) {
+                iteration.getSecondaryResults().forEach((name, figure) -> {
+                    if (name.contains("/")) {
+                        figures.put(round, product, name, figure.getScore());
+                    }
+                });
+            }
+            return true;
+        } catch (RunnerException e) {
+            out.printf(Locale.ROOT, "  failed, see %s%n", log);
+            return false;
+        }
+    }
+
+    private List<IterationResult> fork(ChainedOptionsBuilder benchmark, String product, Path log) throws RunnerException {
+        Optional<Path> jar = Optional.ofNullable(jars.get(product)).map(Path::toAbsolutePath);
+        Runner runner = new Runner(benchmark
+                .param("product", product)
                 .jvmArgs(jvmArguments(jar))
                 .addProfiler(LatencyProfiler.class)
                 .shouldFailOnError(true)

@@ -26,7 +26,8 @@ enum Work {
             Work.LARGE,
             Work.BARE,
             Work.BARE_LARGE),
-    REPLICATE_IN_MEMORY("replicate, in memory", Setup.GROUP_IN_MEMORY, List.of(1, 16, 256), Work.JGROUPS, Work.QUICK);
+    REPLICATE_IN_MEMORY("replicate, in memory", Setup.GROUP_IN_MEMORY, List.of(1, 16, 256), Work.JGROUPS, Work.QUICK),
+    REPLICATE_STORE("replicate, RocksDB", Setup.GROUP_OF_STORES, List.of(1, 16, 256), Work.SOFA_JRAFT, Work.RATIS);
 
     static final String BALSA = "balsa";
     /** Balsa with the classes of an earlier jar. */
@@ -35,6 +36,8 @@ enum Work {
     static final String REDIS = "redis";
     static final String ETCD = "etcd";
     static final String JGROUPS = "jgroups-raft";
+    static final String SOFA_JRAFT = "sofa-jraft";
+    static final String RATIS = "ratis";
 
     /** Balsa, which is told that the continuations are quick. */
     static final String QUICK = "quick";
@@ -58,7 +61,7 @@ enum Work {
     static final List<String> USUAL = List.of(BEFORE, BALSA, REDIS, ETCD, JGROUPS);
 
     /** Measured only if {@code --only} matches them. */
-    static final List<String> OPTIONAL = List.of(THREE_REDIS, QUICK, ENCRYPTED, LARGE, BARE, BARE_LARGE);
+    static final List<String> OPTIONAL = List.of(THREE_REDIS, QUICK, ENCRYPTED, LARGE, BARE, BARE_LARGE, SOFA_JRAFT, RATIS);
 
     /** The load of the warm-up, and the highest at which other products are measured. */
     static final int USUAL_IN_FLIGHT = 256;
@@ -69,11 +72,12 @@ enum Work {
         SECURED_SERVERS,
         EMBEDDED_NODES,
         GROUP_ON_DISK,
-        GROUP_IN_MEMORY;
+        GROUP_IN_MEMORY,
+        GROUP_OF_STORES;
 
         /** Whether it replicates the state of an application, instead of serving locks and keys. */
         boolean isGroup() {
-            return this == GROUP_ON_DISK || this == GROUP_IN_MEMORY;
+            return this == GROUP_ON_DISK || this == GROUP_IN_MEMORY || this == GROUP_OF_STORES;
         }
     }
 

@@ -133,6 +133,28 @@ class BenchCommandIT {
         assertThat(output.toString()).contains("| three redis |").containsPattern("\\| put, 16 in flight \\| [0-9]");
     }
 
+    @Test
+    void replicatesTheSameStoreWithThreeLibraries() {
+        int exitCode = new CommandLine(new BenchCommand())
+                .setOut(new PrintWriter(output))
+                .execute(
+                        "rocksdb",
+                        "--rounds=1",
+                        "--megabytes=10",
+                        "--restarts=1",
+                        "--warm-up=0",
+                        "--measure=0.1",
+                        "--directory=" + directory);
+
+        assertThat(exitCode).isZero();
+        String allAndRatio = "( \\| [0-9.,]+){4} \\|";
+        assertThat(output.toString())
+                .containsPattern("256 in flight" + allAndRatio)
+                .containsPattern("a new member for 10 MB, s" + allAndRatio)
+                .containsPattern("[0-9] \\| the restart with 1 MB")
+                .containsPattern("[0-9] \\| the store's own");
+    }
+
     private static Path onlyOf(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> all = files.toList();

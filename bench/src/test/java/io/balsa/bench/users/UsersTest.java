@@ -36,6 +36,26 @@ class UsersTest {
     }
 
     @Test
+    void aStoreIsComparedWithThePeerThatIsFasterInEachRound() {
+        Figures figures = new Figures();
+        double[][] rounds = {{600, 300, 100}, {600, 100, 200}};
+        for (int round = 0; round < rounds.length; round++) {
+            for (int i = 0; i < StoreTable.PRODUCTS.size(); i++) {
+                figures.put(round, StoreTable.PRODUCTS.get(i), "REPLICATE_STORE:16/rate", rounds[round][i]);
+                figures.put(round, StoreTable.PRODUCTS.get(i), "large/new member s", rounds[round][i]);
+            }
+        }
+        figures.put(0, Work.BALSA, "REPLICATE_STORE:1/rate", 500);
+        figures.put(0, Work.SOFA_JRAFT, "REPLICATE_STORE:1/rate", 100);
+
+        assertThat(new StoreTable(figures, 1000).text())
+                .contains(
+                        " 1 in flight | 500 | 100 |  |  |",
+                        "16 in flight | 600 | 200 | 150 | 2.50 (2.00–3.00) |",
+                        "1,000 MB, s | 600 | 200 | 150 | 6.00 (6.00–6.00) |");
+    }
+
+    @Test
     void casesOfOneSetupShareAJvm() {
         assertThat(Trials.select(Work.USUAL, Pattern.compile("^put: redis$|lock.*redis, 16 ")))
                 .singleElement()

@@ -86,7 +86,10 @@ final class RatisProduct extends PeerProduct {
     }
 
     static RaftPeer memberAt(int number, int port) {
-        return RaftPeer.newBuilder().setId("n" + number).setAddress("127.0.0.1:" + port).build();
+        return RaftPeer.newBuilder()
+                .setId("n" + number)
+                .setAddress("127.0.0.1:" + port)
+                .build();
     }
 
     static RaftProperties properties(Durability durability, Path directory, RaftPeerId id, int port) {

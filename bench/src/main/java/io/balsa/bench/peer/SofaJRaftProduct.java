@@ -83,7 +83,10 @@ final class SofaJRaftProduct extends PeerProduct {
         // Under full load a second, its default, passes without a heartbeat, and the measured leader would step
         // down.
         nodes.forEach(node -> node.resetElectionTimeoutMs(RUNNING_ELECTION_TIMEOUT_MILLIS));
-        return nodes.stream().filter(node -> node.getNodeId().getPeerId().equals(first)).findFirst().orElseThrow();
+        return nodes.stream()
+                .filter(node -> node.getNodeId().getPeerId().equals(first))
+                .findFirst()
+                .orElseThrow();
     }
 
     static PeerGroup.Replicator replicator(Node leader) {

@@ -78,7 +78,8 @@ final class SofaJRaftStores extends PeerStores {
 
     @Override
     public NewMember startMember() throws Exception {
-        PeerId member = SofaJRaftProduct.membersAt(LocalPorts.free(1)).getPeers().get(0);
+        PeerId member =
+                SofaJRaftProduct.membersAt(LocalPorts.free(1)).getPeers().get(0);
         PeerStore store = start(member, new Configuration());
         return new NewMember() {
             @Override

@@ -108,11 +108,14 @@ final class Deployment {
 
     /** Returns when the group has a leader. */
     static StoreGroup startStores(String product, int members, Path directory) throws Exception {
-        return Work.isBalsa(product) ? BalsaStores.start(members, directory) : PeerStores.start(product, members, directory);
+        return Work.isBalsa(product)
+                ? BalsaStores.start(members, directory)
+                : PeerStores.start(product, members, directory);
     }
 
     private void putInto(StoreGroup group) {
-        replicate = completion -> group.submit(RocksStore.put(next(MANY_KEYS) * 7919L % MANY_KEYS, CONTENT.length), completion);
+        replicate = completion ->
+                group.submit(RocksStore.put(next(MANY_KEYS) * 7919L % MANY_KEYS, CONTENT.length), completion);
     }
 
     private void startServers(Work.Setup setup, String product, Path directory) throws Exception {

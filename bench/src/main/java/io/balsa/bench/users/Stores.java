@@ -77,11 +77,13 @@ public final class Stores implements Callable<Integer> {
             figures.read(directory.resolve(Trials.RESULTS));
         }
         Trials.Timing timing = new Trials.Timing(warmUp, measure / 6, measure);
-        boolean succeeded = new Trials(timing, Map.of(), List.of(), false, directory).run(
-                Trials.select(StoreTable.PRODUCTS, Pattern.compile(Pattern.quote(Work.REPLICATE_STORE.label()))),
-                rounds,
-                figures,
-                out);
+        boolean succeeded = new Trials(timing, Map.of(), List.of(), false, directory)
+                .run(
+                        Trials.select(
+                                StoreTable.PRODUCTS, Pattern.compile(Pattern.quote(Work.REPLICATE_STORE.label()))),
+                        rounds,
+                        figures,
+                        out);
         Trials trials = new Trials(timing, Map.of(), List.of(LARGE_BUFFERS), false, directory);
         List<String> order = new ArrayList<>(StoreTable.PRODUCTS);
         for (int round = 1; round <= rounds; round++) {

@@ -130,7 +130,8 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
         List<Case> failed = trial.cases().stream()
                 .filter(what -> has(figures, trial, what, UserBenchmark.FAILED, round))
                 .toList();
-        failed.forEach(what -> out.printf(Locale.ROOT, "  %s failed, see %s%n", what.label(), logOf(trial.name(), round)));
+        failed.forEach(
+                what -> out.printf(Locale.ROOT, "  %s failed, see %s%n", what.label(), logOf(trial.name(), round)));
         return failed.isEmpty();
     }
 
@@ -139,7 +140,13 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
     }
 
     /** Runs a benchmark in a JVM of its own, adds its findings to the figures, and returns whether it succeeded. */
-    boolean fork(ChainedOptionsBuilder benchmark, String trial, String product, int round, Figures figures, PrintWriter out) {
+    boolean fork(
+            ChainedOptionsBuilder benchmark,
+            String trial,
+            String product,
+            int round,
+            Figures figures,
+            PrintWriter out) {
         Path log = logOf(trial, round);
         try {
             for (IterationResult iteration : fork(benchmark, product, log)) {
@@ -156,7 +163,8 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
         }
     }
 
-    private List<IterationResult> fork(ChainedOptionsBuilder benchmark, String product, Path log) throws RunnerException {
+    private List<IterationResult> fork(ChainedOptionsBuilder benchmark, String product, Path log)
+            throws RunnerException {
         Optional<Path> jar = Optional.ofNullable(jars.get(product)).map(Path::toAbsolutePath);
         Runner runner = new Runner(benchmark
                 .param("product", product)

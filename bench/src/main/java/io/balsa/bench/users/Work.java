@@ -61,7 +61,8 @@ enum Work {
     static final List<String> USUAL = List.of(BEFORE, BALSA, REDIS, ETCD, JGROUPS);
 
     /** Measured only if {@code --only} matches them. */
-    static final List<String> OPTIONAL = List.of(THREE_REDIS, QUICK, ENCRYPTED, LARGE, BARE, BARE_LARGE, SOFA_JRAFT, RATIS);
+    static final List<String> OPTIONAL =
+            List.of(THREE_REDIS, QUICK, ENCRYPTED, LARGE, BARE, BARE_LARGE, SOFA_JRAFT, RATIS);
 
     /** The load of the warm-up, and the highest at which other products are measured. */
     static final int USUAL_IN_FLIGHT = 256;

@@ -509,5 +509,4 @@ final class Applier implements Task {
             throw new IllegalStateException("the state machine failed on entry " + entry + ": " + failure, failure);
         }
     }
-
 }

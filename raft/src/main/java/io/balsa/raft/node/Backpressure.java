@@ -104,7 +104,8 @@ final class Backpressure {
             return false;
         }
         SnapshotWriter writer = snapshotWriter.get();
-        return excessBytes(writer.retention()) >= marginBytes + writer.retention().checkpointBytes()
+        return excessBytes(writer.retention())
+                        >= marginBytes + writer.retention().checkpointBytes()
                 && !writer.hasFailed()
                 && (writer.isBusy() || isApplying.getAsBoolean());
     }

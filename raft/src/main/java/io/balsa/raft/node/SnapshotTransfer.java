@@ -329,7 +329,9 @@ final class SnapshotTransfer implements Task {
                                 + " Check its disk and network, and the limit on the rate of snapshots",
                         peer,
                         sender.index(),
-                        checkpoints.isPresent() ? "without a rate limit" : "and keeping the log until that has arrived");
+                        checkpoints.isPresent()
+                                ? "without a rate limit"
+                                : "and keeping the log until that has arrived");
                 end(peer);
                 outrun.add(peer);
                 work++;

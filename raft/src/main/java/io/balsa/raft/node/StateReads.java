@@ -49,7 +49,9 @@ final class StateReads {
 
     /** How long until the next read times out; at least 1. */
     long idleNanos() {
-        return byDeadline.isEmpty() ? Long.MAX_VALUE : Math.max(1, byDeadline.first().remainingNanos(clock.nanoTime()));
+        return byDeadline.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.max(1, byDeadline.first().remainingNanos(clock.nanoTime()));
     }
 
     void beginTurn() {
@@ -110,7 +112,7 @@ final class StateReads {
         }
     }
 
-    /** @return false if it is parked */
+    /** Serves a read whose index is applied. Returns false if it is parked. */
     boolean serveNow(ReadRequest read) {
         if (lookUp(read)) {
             answer(read);
@@ -195,7 +197,7 @@ final class StateReads {
         return String.valueOf(reply.handle((answer, failure) -> failure).getNow(null));
     }
 
-    /** @return how many reads have timed out */
+    /** Ends the reads whose time is over, and returns their number. */
     int endOverdue() {
         if (byDeadline.isEmpty()) {
             return 0;

@@ -155,9 +155,12 @@ class CheckpointLogLimitTest {
         makeCheckpoint(() -> {});
         log.setBytesPerEntry(LIMIT + excess);
         Input.SnapshotTaken taken = advance(() -> {});
-        List<MemberProgress> followers = List.of(new MemberProgress(FOLLOWER, true, 1, false, "REPLICATE", 0, 0, false));
+        List<MemberProgress> followers =
+                List.of(new MemberProgress(FOLLOWER, true, 1, false, "REPLICATE", 0, 0, false));
         assertThat(retention.spare(followers, 1, taken).compactBelow()).isEqualTo(firstKept);
-        assertThat(retention.spare(followers, 3, taken)).as("its entries are gone already").isEqualTo(taken);
+        assertThat(retention.spare(followers, 3, taken))
+                .as("its entries are gone already")
+                .isEqualTo(taken);
     }
 
     @Test

@@ -58,7 +58,6 @@ final class NodeMachinery {
         if (hosted != null) {
             node.snapshots = node.snapshots.map(storage -> hosted.open(node.log, storage));
         }
-        boolean isOnDisk = hosted != null && hosted.isOnDisk();
         runner = hosted == null ? node.taskRunner : hosted.threads(node.taskRunner);
         restored = Recovery.recover(node.snapshots, node.log, node.stateMachine);
         if (hosted != null) {

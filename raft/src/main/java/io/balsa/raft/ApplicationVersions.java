@@ -39,7 +39,7 @@ final class ApplicationVersions implements MemberMessages.Receiver {
 
     /** A version ends with its process, since the next one may be a build that announces none. */
     private int versionOf(NodeId member) {
-        Announced last = versions.get(member);
+        Announced last = versions.getOrDefault(member, versions.get(NodeId.of(member.name())));
         return last != null && last.process() == transports.processOf(member) ? last.version() : 0;
     }
 

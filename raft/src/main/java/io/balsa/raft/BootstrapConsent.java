@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -23,14 +24,20 @@ final class BootstrapConsent {
     private final NodeSettings settings;
     private final BootstrapPromises promises;
     private final Predicate<String> hasDirectory;
+    private final Function<String, Optional<String>> whyTaken;
 
     /** The initial members of each group that was started in this run; empty for a group that this host has joined. */
     private final Map<String, Set<NodeId>> initialMembers = new HashMap<>();
 
     private final Set<String> withData = new HashSet<>();
 
-    /** @param hasDirectory whether the data directory has a part for a group */
-    BootstrapConsent(NodeSettings settings, Predicate<String> hasDirectory) {
+    /**
+     * @param hasDirectory whether the data directory has a part for a group
+     * @param whyTaken why the catalog rules out a bootstrap of a group from member lists, if it does
+     */
+    BootstrapConsent(
+            NodeSettings settings, Predicate<String> hasDirectory, Function<String, Optional<String>> whyTaken) {
+        this.whyTaken = whyTaken;
         this.settings = settings;
         this.promises = new BootstrapPromises(settings.dataDirectory());
         this.hasDirectory = hasDirectory;
@@ -53,7 +60,7 @@ final class BootstrapConsent {
                     storage.hardState()
                             .loadFounders()
                             .<Set<NodeId>>map(founders -> new TreeSet<>(founders.voters()))
-                            .orElse(listed));
+                            .orElseGet(() -> mayHaveBegunWith(listed, storage) ? listed : Set.of()));
             return Set.of();
         }
         if (!settings.joining && !listed.containsAll(promises.of(group))) {
@@ -69,6 +76,16 @@ final class BootstrapConsent {
         return others;
     }
 
+    /** A restored group has begun with one member, whatever the list says. */
+    private static boolean mayHaveBegunWith(Set<NodeId> listed, NodeData.Storage storage) {
+        return storage.snapshots()
+                .latest()
+                .map(snapshot -> snapshot.metadata().configuration())
+                .map(members -> listed.stream()
+                        .allMatch(id -> members.isVoter(id) || members.removed().contains(id)))
+                .orElse(true);
+    }
+
     /**
      * Consents durably, or says why not.
      *
@@ -76,6 +93,10 @@ final class BootstrapConsent {
      * @return the objection, about this host as "it"; empty for consent
      */
     synchronized Optional<String> objection(String group, NodeId peer, Set<NodeId> members) {
+        Optional<String> taken = whyTaken.apply(group);
+        if (taken.isPresent()) {
+            return taken;
+        }
         if (!initialMembers.containsKey(group) && hasDirectory.test(group)) {
             return Optional.of("it has data of group '" + group + "', and has not started that group");
         }

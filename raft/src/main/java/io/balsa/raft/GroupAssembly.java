@@ -1,6 +1,8 @@
 package io.balsa.raft;
 
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.RaftService;
@@ -24,17 +26,38 @@ final class GroupAssembly<M> {
      *     still gives reach the application
      */
     GroupAssembly(GroupDescription<?> description, GroupPort port, String group, Replica<M> replica, OpenParts parts) {
+        this(description, description.id, port, group, replica, parts);
+    }
+
+    /** @param member this replica's id in the group */
+    GroupAssembly(
+            GroupDescription<?> description,
+            NodeId member,
+            GroupPort port,
+            String group,
+            Replica<M> replica,
+            OpenParts parts) {
         this.description = description;
         this.port = port;
         this.group = group;
         this.calls = parts.keep("calls", new GroupCalls(port, description.settings.clusterId, group));
         this.reads = new FunctionReads<>(replica.state());
-        this.leaders = new LeaderListeners(description.id, port.executor());
+        this.leaders = new LeaderListeners(member, port.executor());
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
         this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders);
         this.parts = parts;
         this.replica = replica;
+    }
+
+    /** Fails the calls in flight, and all later ones. */
+    void failCalls(String reason) {
+        calls.end(reason);
+    }
+
+    /** The members as of the last applied entry. */
+    Configuration appliedMembers() {
+        return leaders.appliedMembers();
     }
 
     RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {
@@ -60,7 +83,7 @@ final class GroupAssembly<M> {
                             description.id, replica.store().orElseThrow(), port.answers(), options.maxPendingReads())));
         }
         LeaderPriorities.Member member =
-                parts.keep("handover", peers.priorities().add(group, node));
+                parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
         parts.keep("checks", port.states().eachSecond(() -> {
             machine.warnIfSlow();
             member.claimIfPreferred();

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.assembly.NodeData;
 import io.balsa.raft.assembly.NodeSettings;
+import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,7 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
     private static final String TOPIC = "group-bootstrap";
 
     /** The command format that a host announces if it responds on this topic. Earlier versions announce none. */
-    private static final int FORMAT = 1;
+    static final int FORMAT = 1;
 
     private static final long RETRY_MILLIS = 500;
     private static final int MAX_QUEUED_MESSAGES = 16 << 10;
@@ -59,8 +61,8 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
     private final String listed;
     private final ScheduledThreadPoolExecutor thread;
 
-    /** The hosts whose consent a group needs that is about to start. */
-    private final Map<String, Set<NodeId>> prepared = new ConcurrentHashMap<>();
+    /** Wraps the transport of a group that is about to start. */
+    private final Map<String, UnaryOperator<Transport>> prepared = new ConcurrentHashMap<>();
 
     private final Map<String, Bootstrap> pending = new ConcurrentHashMap<>();
 
@@ -81,15 +83,24 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Reads from the storage of a group whether it bootstraps. Call this before {@link #of}. */
-    void prepare(String group, NodeData.Storage storage) {
-        prepared.put(group, consent.start(group, storage));
+    /**
+     * Reads from the storage of a group whether it bootstraps. Call this before {@link #of}.
+     *
+     * @param group its name in messages
+     */
+    void prepare(String group, CatalogEntry entry, NodeData.Storage storage) {
+        Set<NodeId> needed = entry.usesMemberList() ? consent.start(group, storage) : Set.of();
+        prepared.put(
+                group,
+                transport -> new ReplicaTransport(
+                        needed.isEmpty() ? transport : new Bootstrap(group, needed, transport),
+                        entry.replica().orElseThrow(),
+                        entry.usesMemberList()));
     }
 
     @Override
     public Transport of(String group) {
-        Set<NodeId> needed = prepared.remove(group);
-        return needed.isEmpty() ? transports.of(group) : new Bootstrap(group, needed, transports.of(group));
+        return prepared.remove(group).apply(transports.of(group));
     }
 
     @Override

@@ -247,6 +247,11 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      * @throws IllegalArgumentException if an option is out of its range; the message names it
      */
     RaftOptions checkedOptions(RaftOptions.Builder defaults) {
-        return options.apply(defaults).build();
+        return checkedOptions(defaults, UnaryOperator.identity());
+    }
+
+    /** @param ofGroup changes them further, for one of many groups */
+    RaftOptions checkedOptions(RaftOptions.Builder defaults, UnaryOperator<RaftOptions.Builder> ofGroup) {
+        return ofGroup.apply(options.apply(defaults)).build();
     }
 }

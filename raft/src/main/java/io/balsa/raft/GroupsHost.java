@@ -9,28 +9,45 @@ import io.balsa.raft.assembly.NodeData;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.catalog.CatalogCalls;
+import io.balsa.raft.catalog.CatalogEntry;
+import io.balsa.raft.catalog.CatalogHost;
+import io.balsa.raft.catalog.GroupCatalog;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftHost;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.KnownMembers;
+import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.GroupFiles;
+import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.SharedGroupLogs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,12 +59,12 @@ final class GroupsHost implements AutoCloseable {
     private static final long UNDER_WAY_BYTES = 16L << 20;
 
     private static final long CACHED_BYTES = 1L << 20;
+    private static final int MAX_STARTING = 16;
     private static final int MAX_CLOSING = 32;
     private static final long CLOSE_SECONDS = 60;
 
     private final GroupDescription<?> description;
     private final NodeSettings settings;
-    private final RaftOptions options;
     private final OpenParts parts;
     private final GroupPort port;
     private final NettyGroupTransports transports;
@@ -55,20 +72,47 @@ final class GroupsHost implements AutoCloseable {
     private final GroupBootstraps bootstraps;
     private final GroupPeers peers;
 
-    /** The log on disk that all groups share; empty if everything is kept in memory. */
-    private final Optional<SharedGroupLogs> logs;
+    private final Optional<Consumer<GroupSetup>> eachGroup;
+    private final CatalogDriver driver;
+    private final LeaderBalance balance;
 
-    private final Map<String, OpenParts> groups = new ConcurrentHashMap<>();
+    /** Empty if everything is kept in memory. */
+    private final Optional<GroupFiles> files;
+
+    private final Map<String, Member> groups = new ConcurrentHashMap<>();
+
+    /** Why {@link #startAutomatically} has failed. */
+    private final Map<String, Throwable> failures = new ConcurrentHashMap<>();
+
     private volatile boolean isClosed;
 
-    private GroupsHost(GroupDescription<?> description, Map<NodeId, HostAndPort> members, OpenParts parts) {
+    /** This host's replica of a group, from the beginning of its start to the end of its close. */
+    private static final class Member {
+        final OpenParts parts;
+
+        /** Completes, always normally, when the start has succeeded or failed. */
+        final CompletableFuture<Optional<Started>> start = new CompletableFuture<>();
+
+        Member(OpenParts parts) {
+            this.parts = parts;
+        }
+
+        Optional<Started> started() {
+            return start.getNow(Optional.empty());
+        }
+    }
+
+    private record Started(RaftGroup<?> group, RaftNode node, GroupAssembly<?> assembly, Class<?> stateType) {}
+
+    private GroupsHost(RaftGroups.Builder description, Map<NodeId, HostAndPort> members, OpenParts parts) {
         this.description = description;
         this.settings = description.settings;
         // Checked first, so that a wrong option opens nothing.
-        this.options = description.checkedOptions(defaults());
+        RaftOptions options = description.checkedOptions(defaults());
         this.parts = parts;
+        this.eachGroup = description.eachGroup;
         HostAndPort own = members.get(description.id);
-        NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(path -> path.resolve("logs")));
+        NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(GroupLayout::logsOf));
         NodeIdentity identity = data.identity(own.toString());
         NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofNode(description.id.value()));
         port = GroupPort.open(description, identity, threads, action -> {}, parts);
@@ -83,15 +127,22 @@ final class GroupsHost implements AutoCloseable {
                         port.tls(),
                         threads));
         transports.serve(port.clients());
+        transports.hostReplicas(members.keySet());
         peers = GroupPeers.over(transports, options, description.applicationVersion);
+        balance = new LeaderBalance(transports.memberMessages(), peers.priorities());
         transports.setMemberCommands(new GroupMemberCommands());
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
         // here.
         transports.listen();
         data.directory().ifPresent(directory -> transports.marked(directory.markStart()));
-        logs = data.directory().map(directory -> parts.keep("log", SharedGroupLogs.open(directory)));
+        files = data.directory()
+                .map(directory -> new GroupFiles(
+                        settings.dataDirectory().orElseThrow(), parts.keep("log", SharedGroupLogs.open(directory))));
+        driver = parts.keep("catalog", new CatalogDriver(description, eachGroup.isPresent(), this, transports, files));
         BootstrapConsent consent = new BootstrapConsent(
-                settings, group -> directoryOf(group).filter(Files::exists).isPresent());
+                settings,
+                group -> directoryOf(group).filter(Files::exists).isPresent(),
+                driver.catalog::whyNotFromList);
         bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent));
         host = parts.keep("groups", new RaftHost(description.id, bootstraps, SystemClock.INSTANCE));
         data.directory()
@@ -100,8 +151,54 @@ final class GroupsHost implements AutoCloseable {
                         DirectoryMarks.begin(description.id, directory, this::lastIndexes, transports::marked)));
     }
 
-    static GroupsHost open(GroupDescription<?> description, Map<NodeId, HostAndPort> members) {
-        return OpenParts.create("node " + description.id, parts -> new GroupsHost(description, members, parts));
+    static GroupsHost open(RaftGroups.Builder description, Map<NodeId, HostAndPort> members) {
+        GroupsHost host =
+                OpenParts.create("node " + description.id, parts -> new GroupsHost(description, members, parts));
+        host.begin(description.balancesLeaders.orElse(description.eachGroup.isPresent()));
+        return host;
+    }
+
+    private void begin(boolean balancesLeaders) {
+        Set<String> replicas = driver.catalog.replicas();
+        driver.begin();
+        port.clients().redirect(driver::hostElsewhere);
+        if (eachGroup.isPresent()) {
+            forEach(replicas, MAX_STARTING, Long.MAX_VALUE, this::startAutomatically);
+            transports.connect();
+        }
+        if (balancesLeaders) {
+            balance.begin();
+            parts.keep("leader balance", port.states().eachSecond(balance::round));
+        }
+    }
+
+    GroupCatalog catalog() {
+        return driver.catalog;
+    }
+
+    /** Makes a call of the catalog, and completes its result on the application's executor. */
+    CompletableFuture<Void> call(Function<CatalogCalls, CompletableFuture<Void>> call) {
+        if (!isClosed) {
+            transports.connect();
+        }
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = call.apply(driver.calls)
+                .whenComplete((done, failure) -> tell(() -> {
+                    if (failure == null) {
+                        result.complete(null);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                }));
+        return result;
+    }
+
+    void tell(Runnable callback) {
+        try {
+            port.executor().execute(callback);
+        } catch (RejectedExecutionException hasEnded) {
+            callback.run();
+        }
     }
 
     NodeId id() {
@@ -110,31 +207,91 @@ final class GroupsHost implements AutoCloseable {
 
     /** A number that grows whenever the log of any group grows. */
     private long lastIndexes() {
-        return groups.keySet().stream()
-                .flatMap(group -> host.node(group).stream())
-                .mapToLong(node -> node.status().lastIndex())
+        return groups.values().stream()
+                .flatMap(member -> member.started().stream())
+                .mapToLong(started -> started.node().status().lastIndex())
                 .sum();
+    }
+
+    Optional<CatalogHost.Running> running(String group) {
+        return Optional.ofNullable(groups.get(group))
+                .flatMap(Member::started)
+                .map(started -> new CatalogHost.Running(
+                        started.node(), started.assembly().appliedMembers()));
+    }
+
+    // The class of the state is checked.
+    @SuppressWarnings("unchecked")
+    <M> Optional<RaftGroup<M>> group(String group, Class<M> stateType) {
+        Optional<Started> started = Optional.ofNullable(groups.get(group)).flatMap(Member::started);
+        Throwable failure = failures.get(group);
+        if (started.isEmpty() && failure != null) {
+            throw new IllegalStateException(description.nameOf(group) + " has failed to start: " + failure, failure);
+        }
+        if (started.isPresent() && !stateType.isAssignableFrom(started.get().stateType())) {
+            throw new IllegalArgumentException("the state of group '" + group + "' is a "
+                    + started.get().stateType().getName() + ", not a " + stateType.getName());
+        }
+        return started.map(running -> (RaftGroup<M>) running.group());
+    }
+
+    /** Starts a replica as {@link RaftGroups.Builder#eachGroup} says, if that is set. A failure concerns only this group. */
+    void startAutomatically(String group) {
+        Optional<CatalogEntry> entry = driver.catalog.replica(group);
+        if (eachGroup.isEmpty() || entry.isEmpty()) {
+            return;
+        }
+        try {
+            GroupSetup setup =
+                    new GroupSetup(group, entry.get().incarnation().properties(), description, directoryOf(group));
+            eachGroup.get().accept(setup);
+            if (setup.newReplica == null) {
+                throw new IllegalStateException("eachGroup(…) has given it no state");
+            }
+            start(group, setup.newReplica.get(), setup.options, setup.onStart);
+        } catch (RuntimeException | LinkageError | AssertionError failure) {
+            if (!isClosed
+                    && !groups.containsKey(group)
+                    && driver.catalog.replica(group).isPresent()) {
+                failures.put(group, failure);
+                // So that operators see it in the list of groups.
+                ClientResponse why = new ClientResponse.Unavailable("it has failed to start: " + failure);
+                port.clients().begin(group, request -> CompletableFuture.completedFuture(why));
+                LOG.error(
+                        "{} has failed to start; the other groups are not affected",
+                        description.nameOf(group),
+                        failure);
+            }
+        }
     }
 
     <M> RaftGroup<M> start(String group, Supplier<Replica<M>> newReplica) {
         checkName(group);
-        OpenParts own = new OpenParts("group '" + group + "' of node " + description.id);
-        if (groups.putIfAbsent(group, own) != null) {
+        return start(group, newReplica.get(), UnaryOperator.identity(), started -> {});
+    }
+
+    private <M> RaftGroup<M> start(
+            String group,
+            Replica<M> newReplica,
+            UnaryOperator<RaftOptions.Builder> change,
+            Consumer<RaftGroup<?>> onStart) {
+        Member member = new Member(new OpenParts(description.nameOf(group)));
+        if (groups.putIfAbsent(group, member) != null) {
             throw new IllegalArgumentException("node " + description.id + " has already started group '" + group + "'");
         }
-        boolean isStarted = false;
         try {
-            // Checked only after the group was registered. So a thread that closes all groups either finds this one, or
-            // has set this flag.
+            // Checked only after the group was registered. So a thread that closes or retires it either finds it, or
+            // has made this start fail.
             if (isClosed) {
                 throw new IllegalStateException("node " + description.id + " is closed");
             }
-            RaftGroup<M> started = UsedStates.start(newReplica.get(), replica -> start(group, replica, own));
-            isStarted = true;
-            return started;
+            RaftOptions own = description.checkedOptions(defaults(), change);
+            CatalogEntry entry = driver.catalog.replicaOrListed(group);
+            return UsedStates.start(newReplica, replica -> start(group, entry, replica, own, member, onStart));
         } finally {
-            if (!isStarted) {
-                end(group, own);
+            if (!member.start.isDone()) {
+                end(group, member);
+                member.start.complete(Optional.empty());
             }
         }
     }
@@ -144,7 +301,7 @@ final class GroupsHost implements AutoCloseable {
     }
 
     /** The name becomes the name of a directory. */
-    private static void checkName(String group) {
+    static void checkName(String group) {
         try {
             NodeId.of(group);
         } catch (IllegalArgumentException e) {
@@ -153,27 +310,89 @@ final class GroupsHost implements AutoCloseable {
         }
     }
 
-    private <M> RaftGroup<M> start(String group, Replica<M> replica, OpenParts own) {
-        GroupAssembly<M> assembly = new GroupAssembly<>(description, port, group, replica, own);
-        NodeData.Storage storage = directoryOf(group)
-                .map(path -> openStorage(own, path, group))
-                .orElseGet(() -> new NodeMemory().storage());
-        bootstraps.prepare(group, storage);
-        RaftNode node = host.start(group, builder -> assembly.describe(settings.describe(builder), options)
-                .peerDirectory(transports)
-                .log(storage.log())
-                .hardState(storage.hardState())
-                .snapshots(storage.snapshots())
-                .knownMembers(knownMembers(group)));
+    private <M> RaftGroup<M> start(
+            String group,
+            CatalogEntry entry,
+            Replica<M> replica,
+            RaftOptions options,
+            Member member,
+            Consumer<RaftGroup<?>> onStart) {
+        OpenParts own = member.parts;
+        NodeId id = entry.replica().orElseThrow();
+        String wireName = entry.incarnation().wireName(group);
+        GroupAssembly<M> assembly = new GroupAssembly<>(description, id, port, group, replica, own);
+        NodeData.Storage storage = files.isPresent() ? openStorage(own, group, id) : new NodeMemory().storage();
+        bootstraps.prepare(wireName, entry, storage);
+        RaftNode node = host.start(
+                wireName, id, builder -> assembly.describe(describeMembers(builder, group, entry, storage), options)
+                        .peerDirectory(transports)
+                        .log(storage.log())
+                        .hardState(storage.hardState())
+                        .snapshots(storage.snapshots()));
         // The node closes its storage itself. It leaves the storage open if one of its threads is still writing.
         own.release(storage::owns);
-        own.keep("node", () -> host.stop(group));
+        own.keep("node", () -> host.stop(wireName));
         own.keep("clients", () -> port.clients().end(group));
-        return assembly.begin(node, options, peers, () -> end(group, own));
+        RaftGroup<M> started = assembly.begin(node, options, peers, () -> end(group, member));
+        onStart.accept(started);
+        failures.remove(group);
+        member.start.complete(Optional.of(
+                new Started(started, node, assembly, replica.state().get().getClass())));
+        return started;
+    }
+
+    private RaftNode.Builder describeMembers(
+            RaftNode.Builder node, String group, CatalogEntry entry, NodeData.Storage storage) {
+        if (entry.usesMemberList()) {
+            return settings.describe(node).knownMembers(knownMembers(group));
+        }
+        // A node with data knows its members, and would warn that they are no longer the initial ones.
+        boolean hasData = storage.hardState().load().term() > 0;
+        return node.clusterId(settings.clusterId)
+                .initialConfiguration(hasData ? Configuration.EMPTY : entry.initialMembers());
+    }
+
+    /** See {@link CatalogHost#stop}. */
+    Configuration retire(String group) {
+        Optional<Started> started = Optional.empty();
+        Member member = groups.get(group);
+        if (member != null) {
+            started = member.start.join();
+            if (driver.catalog.isDeleted(group)) {
+                // Its commands would wait in vain for the replicas that have stopped already.
+                started.ifPresent(running -> running.assembly().failCalls("group '" + group + "' was deleted"));
+            }
+            end(group, member);
+        }
+        failures.remove(group);
+        port.clients().end(group);
+        return started.map(stopped -> stopped.node().members()).orElseGet(() -> storedMembers(group));
+    }
+
+    private Configuration storedMembers(String group) {
+        if (directoryOf(group).filter(Files::exists).isEmpty()) {
+            return Configuration.EMPTY;
+        }
+        try (OpenParts own = new OpenParts(description.nameOf(group))) {
+            NodeData.Storage storage =
+                    openStorage(own, group, driver.catalog.replicaId(group).orElseThrow());
+            List<LogEntry> changes = storage.log().configurations();
+            return changes.isEmpty()
+                    ? storage.snapshots()
+                            .latest()
+                            .map(snapshot -> snapshot.metadata().configuration())
+                            .or(storage.hardState()::loadFounders)
+                            .orElse(Configuration.EMPTY)
+                    : Configuration.decode(changes.get(changes.size() - 1).payload());
+        } catch (RuntimeException unreadable) {
+            // A corrupt group must not be undeletable.
+            LOG.warn("{} can't be read before it is erased: {}", description.nameOf(group), unreadable.getMessage());
+            return Configuration.EMPTY;
+        }
     }
 
     private Optional<Path> directoryOf(String group) {
-        return settings.dataDirectory().map(path -> path.resolve("group-" + group));
+        return files.map(there -> there.directoryOf(group));
     }
 
     private KnownMembers knownMembers(String group) {
@@ -183,12 +402,18 @@ final class GroupsHost implements AutoCloseable {
     }
 
     /** Opens the storage of a group. If a later part can't be opened, the earlier ones are closed. */
-    private NodeData.Storage openStorage(OpenParts own, Path path, String group) {
-        DataDirectory directory = own.keep(
-                        "data directory", DataDirectory.open(path, settings.clusterId, description.id))
+    private NodeData.Storage openStorage(OpenParts own, String group, NodeId id) {
+        Path path = directoryOf(group).orElseThrow();
+        SharedGroupLogs logs = files.orElseThrow().logs();
+        if (!Files.exists(path) && logs.has(group)) {
+            throw new StorageException(description.nameOf(group) + " has lost its directory " + path
+                    + ". To give up the whole group and free its name, call delete(\"" + group + "\"). To keep it, "
+                    + description.wayOut());
+        }
+        DataDirectory directory = own.keep("data directory", DataDirectory.open(path, settings.clusterId, id))
                 .useKeys(settings.encryption);
         return new NodeData.Storage(
-                own.keep("log", directory.openLog(logs.orElseThrow(), group)),
+                own.keep("log", directory.openLog(logs, group)),
                 own.keep("hard state", directory.openHardState()),
                 own.keep("snapshots", directory.openSnapshots()));
     }
@@ -201,32 +426,41 @@ final class GroupsHost implements AutoCloseable {
                 .maxCachedBytes(CACHED_BYTES);
     }
 
-    private void end(String group, OpenParts own) {
-        own.close();
+    private void end(String group, Member member) {
+        member.parts.close();
         // Only now may the group start again: until here its directory was locked.
-        groups.remove(group, own);
+        groups.remove(group, member);
+    }
+
+    /** Runs an action for many groups at the same time. Returns false if it has stopped waiting. */
+    private boolean forEach(Set<String> those, int threads, long seconds, Consumer<String> action) {
+        ExecutorService pool =
+                Executors.newFixedThreadPool(threads, DaemonThreads.named("balsa-replicas-" + description.id));
+        those.forEach(group -> pool.execute(() -> action.accept(group)));
+        pool.shutdown();
+        try {
+            return pool.awaitTermination(seconds, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** Ends all groups at the same time, because each leader waits for its successor. */
     private void endAll() {
-        ExecutorService closing =
-                Executors.newFixedThreadPool(MAX_CLOSING, DaemonThreads.named("balsa-closing-" + description.id));
-        groups.forEach((group, own) -> closing.execute(() -> end(group, own)));
-        closing.shutdown();
-        try {
-            if (!closing.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("node {}: groups {} did not close in time", description.id, groups.keySet());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Map<String, Member> all = Map.copyOf(groups);
+        if (!forEach(all.keySet(), MAX_CLOSING, CLOSE_SECONDS, group -> end(group, all.get(group)))) {
+            LOG.warn("node {}: groups {} did not close in time", description.id, groups.keySet());
         }
     }
 
     @Override
     public void close() {
         isClosed = true;
+        balance.close();
         RaftGroup.closeUninterrupted(() -> {
             endAll();
+            driver.close();
             parts.close();
         });
     }

@@ -138,6 +138,10 @@ final class LeaderListeners implements RoleListener {
         later(this::updateMembers);
     }
 
+    Configuration appliedMembers() {
+        return appliedMembers;
+    }
+
     /** The node has halted or was closed, and knows no leader from now on. */
     void end() {
         if (!later(this::endNow)) {

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftNode;
@@ -51,25 +52,37 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         return priorities;
     }
 
-    Member add(String group, RaftNode node) {
-        Member member = new Member(group, node);
+    /** @param priority in this group; it may differ from the host's */
+    Member add(String group, RaftNode node, int priority) {
+        Member member = new Member(group, node, priority);
         groups.put(group, member);
         return member;
     }
 
-    /** An earlier version announces none, and counts with the default. */
-    private int priorityOf(NodeId host) {
-        return priorities.getOrDefault(host, RaftOptions.DEFAULT.electionPriority());
+    /** The groups that this host leads. */
+    List<Member> leaders() {
+        return groups.values().stream()
+                .filter(member -> member.node.leader().map(LeaderHint::id).equals(Optional.of(member.node.id())))
+                .toList();
     }
 
-    /** A message is the sender's priority in one byte, and the name of the group that it claims, if any. */
-    private void send(NodeId to, String group) {
-        messages.send(TOPIC, to, ((char) options.electionPriority() + group).getBytes(StandardCharsets.US_ASCII));
+    /** An earlier version announces none, and counts with the default. */
+    private int priorityOf(NodeId member) {
+        return priorities.getOrDefault(Incarnation.hostOf(member), RaftOptions.DEFAULT.electionPriority());
+    }
+
+    /** A message is the sender's priority in one byte, and the name of the group that it claims or offers, if any. */
+    private void send(NodeId to, int priority, String group) {
+        byte[] message = ((char) priority + group).getBytes(StandardCharsets.US_ASCII);
+        if (!messages.send(TOPIC, to, message) && to.isOnNewDisk()) {
+            // A later replica on a host of many groups.
+            messages.send(TOPIC, Incarnation.hostOf(to), message);
+        }
     }
 
     @Override
     public void connected(NodeId to) {
-        send(to, "");
+        send(to, options.electionPriority(), "");
     }
 
     @Override
@@ -79,11 +92,14 @@ final class LeaderPriorities implements MemberMessages.Receiver {
 
     @Override
     public void received(NodeId from, byte[] bytes) {
-        if (bytes.length > 0) {
-            priorities.put(from, (int) bytes[0]);
+        if (bytes.length == 1) {
+            priorities.put(Incarnation.hostOf(from), (int) bytes[0]);
+        } else if (bytes.length > 1) {
             Member member = groups.get(new String(bytes, 1, bytes.length - 1, StandardCharsets.US_ASCII));
-            if (member != null && priorityOf(from) > options.electionPriority()) {
+            if (member != null && bytes[0] > member.priority) {
                 member.claimedBy(from);
+            } else if (member != null && bytes[0] < member.priority) {
+                member.lowerHost = Optional.of(Incarnation.hostOf(from));
             }
         }
     }
@@ -92,36 +108,50 @@ final class LeaderPriorities implements MemberMessages.Receiver {
     final class Member implements AutoCloseable {
         private final String group;
         private final RaftNode node;
+        private final int priority;
         private volatile long retryNanos = System.nanoTime();
         private volatile boolean isClosed;
+
+        /** The last host that has led with a lower priority in this group than it has in others. */
+        private volatile Optional<NodeId> lowerHost = Optional.empty();
 
         /** The commit index at the last call of {@link #claimIfPreferred}. */
         private long commitIndex = Long.MAX_VALUE;
 
-        private Member(String group, RaftNode node) {
+        private Member(String group, RaftNode node, int priority) {
+            this.priority = priority;
             this.group = group;
             this.node = node;
         }
 
         /** Claims the leadership from a leader of lower priority, if the state has applied what was committed at the last call. */
         void claimIfPreferred() {
+            if (priority < options.electionPriority()) {
+                // The followers know only the host's priority.
+                successors().forEach(voter -> send(voter.id(), priority, group));
+            }
             Optional<NodeId> leader = node.leader()
                     .map(LeaderHint::id)
-                    .filter(id -> !id.equals(node.id()) && priorityOf(id) < options.electionPriority());
+                    .filter(id -> !id.equals(node.id()))
+                    .filter(id -> priorityOf(id) < priority || lowerHost.equals(Optional.of(Incarnation.hostOf(id))));
             if (leader.isEmpty() || isClosed) {
                 commitIndex = Long.MAX_VALUE;
                 return;
             }
             NodeStatus status = node.status();
             if (status.lastApplied() >= commitIndex) {
-                send(leader.get(), group);
+                send(leader.get(), priority, group);
             }
             commitIndex = status.commitIndex();
         }
 
-        private void claimedBy(NodeId follower) {
-            if (System.nanoTime() - retryNanos < 0
-                    || successors().noneMatch(voter -> voter.id().equals(follower) && voter.caughtUp())) {
+        private void claimedBy(NodeId host) {
+            NodeId follower = successors()
+                    .filter(voter -> voter.caughtUp() && voter.id().name().equals(host.name()))
+                    .map(MemberProgress::id)
+                    .findFirst()
+                    .orElse(null);
+            if (System.nanoTime() - retryNanos < 0 || follower == null) {
                 return;
             }
             LOG.info(
@@ -129,6 +159,21 @@ final class LeaderPriorities implements MemberMessages.Receiver {
                     node.id(),
                     group,
                     follower);
+            handOverTo(follower);
+        }
+
+        /** The voters that could take over at once and have this host's priority; none if this group prefers this host, or soon after a failed transfer. */
+        Stream<NodeId> equalVoters() {
+            return System.nanoTime() - retryNanos < 0 || lowerHost.isPresent()
+                    ? Stream.of()
+                    : successors()
+                            .filter(voter -> voter.caughtUp()
+                                    && priorityOf(voter.id()) >= priority
+                                    && priorityOf(voter.id()) == options.electionPriority())
+                            .map(MemberProgress::id);
+        }
+
+        void handOverTo(NodeId follower) {
             retryNanos = System.nanoTime() + BACKOFF_NANOS;
             CompletableFuture<?> unused = transferTo(follower).thenAccept(response -> {
                 if (response instanceof ClientResponse.Done) {

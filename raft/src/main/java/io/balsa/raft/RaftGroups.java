@@ -4,11 +4,17 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Many groups in one process. They share a few threads, one port, one connection to each other process for Raft, and
@@ -18,16 +24,24 @@ import java.util.function.Supplier;
  * <p>If the leader of a group is in another process, that group also has a connection for the commands of this process.
  * The connection is closed after a minute without commands. A process accepts at most 4,096 such connections.
  *
+ * <p>With {@link Builder#eachGroup}, groups are {@linkplain #create created}, {@linkplain #move moved} and {@linkplain #delete deleted} at run time,
+ * from any host. These calls need a majority of the hosts in the builder's list, and have its request timeout. Their futures complete on its
+ * executor. They fail with a {@link io.balsa.raft.client.NotAppliedException}, or with an {@link io.balsa.raft.client.OutcomeUnknownException}: the
+ * hosts then continue by themselves, also after a crash, and repeating the call waits for that.
+ *
  * <p>The data directory has a part for each group. Copy and restore it only as a whole.
  */
 public final class RaftGroups implements AutoCloseable {
+    private static final int MAX_INITIAL_MEMBERS = 32;
+    private static final int MAX_PROPERTY_CHARACTERS = 4096;
+
     private final GroupsHost host;
 
     private RaftGroups(GroupsHost host) {
         this.host = host;
     }
 
-    /** Starts to configure this process. The other processes have members of the same groups. */
+    /** Starts to configure this process. Its members are the hosts that it knows, including itself. */
     public static Builder builder(String nodeId) {
         return new Builder(nodeId);
     }
@@ -48,7 +62,8 @@ public final class RaftGroups implements AutoCloseable {
      * @param newState returns a new, empty state at each call, such as {@code Prices::new}
      * @return the member; closing it ends only this group, while {@link #close} ends all of them
      * @throws IllegalArgumentException if this process has already started the group, or the name is not valid
-     * @throws IllegalStateException if this process has consented to bootstrap the group with hosts that its member list now lacks
+     * @throws IllegalStateException if this process has consented to bootstrap the group with hosts that its member list now lacks; if the
+     *     group was deleted; or if it has moved away or was created on other hosts
      */
     public <M extends ReplicatedState> RaftGroup<M> start(String group, Supplier<M> newState) {
         return host.start(group, () -> Replica.of(newState));
@@ -68,6 +83,103 @@ public final class RaftGroups implements AutoCloseable {
         return host.startOnDisk(group, Objects.requireNonNull(opener, "opener"));
     }
 
+    /** Creates a group without properties; see {@link #create(String, Collection, Map)}. */
+    public CompletableFuture<Void> create(String group, Collection<String> hosts) {
+        return create(group, hosts, Map.of());
+    }
+
+    /**
+     * Creates a group, with an empty state. Each of its hosts starts its replica by {@link Builder#eachGroup}. Succeeds also if the group
+     * exists and was created with the same arguments.
+     *
+     * @param group as for {@link #start}; it may be the name of a deleted group
+     * @param hosts its initial members, at most 32. All must be running, and be listed here or list this host. This host need not be one
+     * @param properties for {@link GroupSetup#properties}: at most 4,096 characters in all. They are stored unencrypted
+     * @return completes when the group exists, and this host has started its replica, if it has one
+     * @throws IllegalArgumentException if an argument is not valid
+     */
+    public CompletableFuture<Void> create(String group, Collection<String> hosts, Map<String, String> properties) {
+        GroupsHost.checkName(group);
+        Set<NodeId> initial = hosts.stream().map(NodeId::of).collect(Collectors.toSet());
+        if (initial.isEmpty() || initial.size() > MAX_INITIAL_MEMBERS || initial.size() < hosts.size()) {
+            throw new IllegalArgumentException(
+                    "a group needs 1 to " + MAX_INITIAL_MEMBERS + " different hosts, not " + hosts);
+        }
+        Map<String, String> copy = Map.copyOf(properties);
+        long characters = copy.entrySet().stream()
+                .mapToLong(property ->
+                        (long) property.getKey().length() + property.getValue().length())
+                .sum();
+        if (characters > MAX_PROPERTY_CHARACTERS) {
+            throw new IllegalArgumentException("the properties of a group have at most " + MAX_PROPERTY_CHARACTERS
+                    + " characters, not " + characters);
+        }
+        return host.call(calls -> calls.create(group, initial, copy));
+    }
+
+    /**
+     * Deletes a group on all hosts, with its data. A host that is down erases its replica when it returns. Succeeds also if there is no such group.
+     *
+     * @return completes when a majority of the group's voters has stopped for good, so that its name is free, and this host has erased its replica
+     */
+    public CompletableFuture<Void> delete(String group) {
+        GroupsHost.checkName(group);
+        return host.call(calls -> calls.delete(group));
+    }
+
+    /** Moves a replica without reporting progress; see {@link #move(String, String, String, Consumer)}. */
+    public CompletableFuture<Void> move(String group, String from, String to) {
+        return move(group, from, to, progress -> {});
+    }
+
+    /**
+     * Moves a replica of a group that has a leader. The new replica catches up as a learner, and then replaces the old one in a single change.
+     * The old host, which may be down, closes its {@link RaftGroup} and erases its data. To cancel a move, remove the learner with {@link
+     * RaftGroup#changeMembers}. Succeeds also if the replica has moved already.
+     *
+     * @param to a running host; it may have had a replica before
+     * @param progress called on the executor whenever the new replica has advanced, at most ten times a second
+     * @return completes when the new replica votes. The timeout runs only while the leader does not hear from it
+     */
+    public CompletableFuture<Void> move(String group, String from, String to, Consumer<? super MoveProgress> progress) {
+        GroupsHost.checkName(group);
+        Objects.requireNonNull(progress, "progress");
+        Optional<NodeId> source = Optional.of(NodeId.of(from));
+        NodeId target = NodeId.of(to);
+        return host.call(calls -> calls.move(
+                group,
+                source,
+                target,
+                (index, last) -> host.tell(() -> progress.accept(new MoveProgress(index, last)))));
+    }
+
+    /** Adds this host to the voters of a group. It works like {@link #move}, but no replica leaves. */
+    public CompletableFuture<Void> join(String group) {
+        GroupsHost.checkName(group);
+        return host.call(calls -> calls.move(group, Optional.empty(), id(), (index, last) -> {}));
+    }
+
+    /** The names of the groups of which this host has a replica, whether or not it runs. */
+    public SortedSet<String> list() {
+        return host.catalog().replicas();
+    }
+
+    /** The hosts of each group in the cluster, learners included, as far as this host has heard. For routing requests and planning moves. */
+    public Map<String, SortedSet<String>> placement() {
+        return host.catalog().placement();
+    }
+
+    /**
+     * This host's running replica of a group. It is closed when it moves away or the group is deleted, so look it up for each use. Does not block.
+     *
+     * @return empty if there is none
+     * @throws IllegalArgumentException if its state is of another class
+     * @throws IllegalStateException if it has failed to start; {@link #start} or a restart of the host tries again
+     */
+    public <M> Optional<RaftGroup<M>> group(String group, Class<M> stateType) {
+        return host.group(group, Objects.requireNonNull(stateType, "stateType"));
+    }
+
     /**
      * Stops this process's member of every group. Leaders first transfer their leadership. Closing twice does nothing.
      */
@@ -80,12 +192,36 @@ public final class RaftGroups implements AutoCloseable {
     public static final class Builder extends GroupDescription<Builder> {
         static final String CLUSTER_ID = "raft-groups";
 
+        Optional<Consumer<GroupSetup>> eachGroup = Optional.empty();
+        Optional<Boolean> balancesLeaders = Optional.empty();
+
         private Builder(String nodeId) {
             super(nodeId, CLUSTER_ID);
         }
 
         @Override
         Builder self() {
+            return this;
+        }
+
+        /**
+         * Makes this host start its replicas by itself: those in its data directory during {@link #open}, and new ones when a group is created on
+         * it or moves to it. It also erases a replica that was removed from its group.
+         *
+         * @param setup gives a replica its state and its options, such as {@code group -> group.state(Prices::new)}. It is called before each start,
+         *     for several groups at the same time. If it throws, only that replica fails
+         */
+        public Builder eachGroup(Consumer<GroupSetup> setup) {
+            eachGroup = Optional.of(setup);
+            return this;
+        }
+
+        /**
+         * Whether this host evens out the number of leaders with the other hosts that do so and have the same election priority. That may undo a
+         * {@link RaftGroup#transferLeadership}. Default: true with {@link #eachGroup}, otherwise false.
+         */
+        public Builder balanceLeaders(boolean balances) {
+            balancesLeaders = Optional.of(balances);
             return this;
         }
 
@@ -102,11 +238,11 @@ public final class RaftGroups implements AutoCloseable {
 
         @Override
         String wayOut() {
-            return "leave the data directory in place, since the other groups need it. Remove this member from this group with changeMembers on another host, and add a different host instead";
+            return "leave the data directory in place, since the other groups need it. Remove this member from this group with changeMembers on another host; then join(group) gives this host a new replica";
         }
 
         /**
-         * Opens the log and the port that the groups share.
+         * Opens the log and the port that the groups share. With {@link #eachGroup}, it also starts the replicas of this host, and waits for that.
          *
          * @throws IllegalArgumentException if a setting is wrong; the message names it
          * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is in use, is damaged, or belongs

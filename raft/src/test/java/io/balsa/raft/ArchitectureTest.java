@@ -107,6 +107,11 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEAP, SESSIONS, CLIENT);
 
+    /** So that the simulator can run it. */
+    @ArchTest
+    static final ArchRule CATALOG_KNOWS_NO_ADAPTER =
+            ours(ROOT + ".catalog", CORE, PORT, NODE, CLIENT, ROOT + ".catalog");
+
     @ArchTest
     static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(SESSIONS, CORE, SESSIONS);
 

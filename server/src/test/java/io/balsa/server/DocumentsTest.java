@@ -31,7 +31,7 @@ class DocumentsTest {
     @CsvSource({
         "README.md, EmbeddingExample",
         "docs/library.md, Prices",
-        "docs/library.md, ManyGroupsExample",
+        "docs/many-groups.md, ManyGroupsExample",
     })
     void theExamplesAreThoseThatCompile(String document, String type) {
         List<String> source = Repository.lines("server/src/test/java/io/balsa/server/" + type + ".java");

@@ -346,6 +346,55 @@ class GroupCommandsTest {
         assertThat(words(host("other").start("teas", InMemory::new))).containsExactly("assam");
     }
 
+    private RaftGroups.Builder oneOfTwoHosts(String id) {
+        return RaftGroups.builder(id)
+                .clusterId("shop")
+                .member("n1", address("n1"))
+                .member("n2", address("n2"))
+                .requestTimeout(WAIT)
+                .encryption(KEY)
+                .dataDirectory(temporary.resolve("shop-" + id))
+                .eachGroup(group -> {
+                    if (!group.name().equals("broken")) {
+                        group.diskState(OnDisk::new);
+                    }
+                });
+    }
+
+    @Test
+    void createdGroupsAreListedChangedAndRestored() throws Exception {
+        RaftGroups n1 = keep(oneOfTwoHosts("n1").open());
+        RaftGroups n2 = keep(oneOfTwoHosts("n2").open());
+        n1.create("teas", List.of("n1")).join();
+        n1.create("broken", List.of("n1")).join();
+        add(n1.group("teas", OnDisk.class).orElseThrow(), "assam");
+        assertThat(balsa("status").out())
+                .containsPattern("teas +n1 ")
+                .containsPattern("group 'broken' on .*has given it no state");
+        n1.delete("broken").join();
+        for (int round = 0; round < 2; round++) {
+            balsa("member add --group teas n2 " + address("n2")).succeeded();
+            balsa("member promote --group teas n2").succeeded();
+            assertThat(balsa("status").succeeded()).contains("n1,n2").doesNotContain("broken");
+            balsa("member remove --group teas n2").succeeded();
+            Awaitility.await().atMost(WAIT).until(() -> n2.list().isEmpty());
+        }
+        String backup = temporary.resolve("backup").toString();
+        balsa("backup save --group teas", backup).succeeded();
+        closeAll();
+
+        String config = config("shop");
+        assertThat(Cli.run("backup", "restore", backup, "--config", config, "--group=broken")
+                        .err())
+                .contains("has or had a group 'broken'");
+        Cli.run("backup", "restore", backup, "--config", config, "--group=teas-2")
+                .succeeded();
+        assertThat(keep(oneOfTwoHosts("n1").open()).list()).containsExactly("teas", "teas-2");
+        RaftGroups second = keep(oneOfTwoHosts("n2").open());
+        second.join("teas-2").join();
+        assertThat(words(second.group("teas-2", OnDisk.class).orElseThrow())).containsExactly("assam");
+    }
+
     /** With their timeout of a day, these would outlast the test if they retried. */
     @Test
     void commandsOfACoordinationClusterFailAtOnce() {

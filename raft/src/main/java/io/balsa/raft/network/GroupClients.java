@@ -1,8 +1,10 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.GroupNames;
+import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
@@ -10,9 +12,11 @@ import io.netty.channel.Channel;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +45,8 @@ public final class GroupClients {
     private final long idleTimeoutMillis;
     /** Empty if the port serves any number of groups. */
     private volatile String onlyGroup = "";
+
+    private volatile Function<String, Optional<LeaderHint>> elsewhere = group -> Optional.empty();
 
     /** Null if forwarded requests stay on the thread of this port. */
     private volatile NetworkThreads forForwarded;
@@ -99,7 +105,26 @@ public final class GroupClients {
 
     private RaftService serviceFor(Hello hello) {
         String group = hello.getGroup().isEmpty() ? onlyGroup : hello.getGroup();
-        return group.isEmpty() ? GroupSummary.serviceOf(services) : service(group);
+        return group.isEmpty() ? GroupSummary.serviceOf(services) : serviceOrRedirect(group);
+    }
+
+    /**
+     * Sends the clients of groups that are not served here to other servers.
+     *
+     * @param serverOf names any server of a group, which knows the leader; must not block
+     */
+    public void redirect(Function<String, Optional<LeaderHint>> serverOf) {
+        elsewhere = serverOf;
+    }
+
+    private RaftService serviceOrRedirect(String group) {
+        ClientResponse notStarted = notStarted(group);
+        RaftService absent = request -> CompletableFuture.completedFuture(elsewhere
+                .apply(group)
+                .filter(server -> !(request instanceof ClientRequest.Status))
+                .<ClientResponse>map(server -> new ClientResponse.NotLeader(Optional.of(server)))
+                .orElse(notStarted));
+        return new GroupService(() -> services.getOrDefault(group, absent), notStarted);
     }
 
     private HelloReply.Serves serves() {

@@ -68,10 +68,15 @@ final class InboundPeer extends SimpleChannelInboundHandler<ByteBuf> implements 
 
     private void deliver(String group, Message message) throws MalformedFrameException {
         // The handshake has identified the peer. It must not send messages under the id of another server.
-        if (!message.from().equals(peer) || !message.to().equals(self)) {
+        if (!isOn(peer, message.from(), group) || !isOn(self, message.to(), group)) {
             throw new MalformedFrameException("a message from " + message.from() + " to " + message.to());
         }
         receiver.onMessage(group, message);
+    }
+
+    /** One of many groups may have a later replica on a server; see {@link NettyGroupTransports#hostReplicas}. */
+    private static boolean isOn(NodeId server, NodeId member, String group) {
+        return member.equals(server) || (!group.isEmpty() && member.name().equals(server.value()));
     }
 
     @Override

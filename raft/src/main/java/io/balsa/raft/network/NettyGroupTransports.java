@@ -52,6 +52,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     private final Set<NodeId> formerMembers = ConcurrentHashMap.newKeySet();
 
     private final Object refusing = new Object();
+    private volatile boolean hostsReplicas;
     private volatile boolean closed;
 
     /**
@@ -143,6 +144,25 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         return group;
     }
 
+    /**
+     * Says that groups come and go here. The server then stays connected to these hosts and to former members. A member with an id such as
+     * {@code n1.disk-00000001} is a later replica on the host {@code n1}.
+     */
+    public void hostReplicas(Set<NodeId> hosts) {
+        hostsReplicas = true;
+        hosts.forEach(connections::connectTo);
+    }
+
+    private NodeId hostOf(NodeId member) {
+        return hostsReplicas && member.isOnNewDisk() ? NodeId.of(member.name()) : member;
+    }
+
+    /** Accepts and opens connections even before a group has started. */
+    public synchronized void connect() {
+        listen();
+        connections.begin();
+    }
+
     /** Starts a group, and the port with the first one. */
     void begin(NettyGroupTransport group) {
         synchronized (this) {
@@ -189,12 +209,12 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     }
 
     void send(NettyGroupTransport group, Message message) {
-        NodeId receiver = message.to();
-        if (!connections.send(group.name(), message)
+        NodeId receiver = hostOf(message.to());
+        if (!connections.send(receiver, group.name(), message)
                 && !group.members().removed().contains(receiver)) {
             // The group has not read its configuration yet, but answers servers that have connected to it.
             connections.connectTo(receiver);
-            connections.send(group.name(), message);
+            connections.send(receiver, group.name(), message);
         }
     }
 
@@ -216,7 +236,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     // Either the task runs, or the threads end and close every connection.
     @SuppressWarnings("FutureReturnValueIgnored")
     private void scheduleDisconnect() {
-        if (closed) {
+        if (closed || hostsReplicas) {
             return;
         }
         try {
@@ -343,12 +363,12 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
 
     @Override
     public long bootIdOf(NodeId server) {
-        return connections.facts().bootIdOf(server);
+        return connections.facts().bootIdOf(hostOf(server));
     }
 
     /** Identifies the process of a server that connected last, or this one; 0 if none has. Known before its first message arrives. */
     public long processOf(NodeId server) {
-        return connections.facts().processOf(server);
+        return connections.facts().processOf(hostOf(server));
     }
 
     /** Sets the commands that refused servers are told to use; without this call, those of the tool {@code balsa}. */
@@ -373,7 +393,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
 
     @Override
     public String clientAddressOf(NodeId peer) {
-        return connections.facts().clientAddressOf(peer);
+        return connections.facts().clientAddressOf(hostOf(peer));
     }
 
     @Override
@@ -383,12 +403,12 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
 
     /** Like {@link #commandFormatOf}, but empty until the peer's first keep-alive on its present connection. */
     public Optional<Integer> announcedFormatOf(NodeId peer) {
-        return connections.facts().announcedFormatOf(peer);
+        return connections.facts().announcedFormatOf(hostOf(peer));
     }
 
     @Override
     public int commandFormatOf(NodeId server) {
-        return connections.facts().commandFormatOf(server);
+        return connections.facts().commandFormatOf(hostOf(server));
     }
 
     // ---- the end ---------------------------------------------------------------------------------------------------

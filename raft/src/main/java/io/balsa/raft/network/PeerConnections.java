@@ -271,8 +271,8 @@ final class PeerConnections {
     }
 
     /** Sends a message at the next {@link #flush}. Returns false if this server does not connect to the receiver. */
-    boolean send(String group, Message message) {
-        PeerConnection connection = connections.get(message.to());
+    boolean send(NodeId receiver, String group, Message message) {
+        PeerConnection connection = connections.get(receiver);
         if (connection != null && !closed) {
             connection.outbox().send(group, message);
         }

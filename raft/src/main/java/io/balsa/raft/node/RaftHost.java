@@ -82,15 +82,24 @@ public final class RaftHost implements AutoCloseable {
      * @return the started node
      */
     public RaftNode start(String group, UnaryOperator<RaftNode.Builder> description) {
+        return start(group, id, description);
+    }
+
+    /**
+     * Like {@link #start(String, UnaryOperator)}, for a node with another id than the host's, because the group has removed that one.
+     *
+     * @param member the transports must deliver its messages to this host
+     */
+    public RaftNode start(String group, NodeId member, UnaryOperator<RaftNode.Builder> description) {
         life.readLock().lock();
         try {
-            return startNode(group, description);
+            return startNode(group, member, description);
         } finally {
             life.readLock().unlock();
         }
     }
 
-    private RaftNode startNode(String group, UnaryOperator<RaftNode.Builder> description) {
+    private RaftNode startNode(String group, NodeId member, UnaryOperator<RaftNode.Builder> description) {
         if (closed) {
             throw new IllegalStateException("host " + id + " is closed");
         }
@@ -100,7 +109,7 @@ public final class RaftHost implements AutoCloseable {
         Transport transport = transports.of(group);
         RaftNode.Builder described;
         try {
-            described = description.apply(RaftNode.builder(id)
+            described = description.apply(RaftNode.builder(member)
                     .transport(new HostedTransport(transport, runner, flushAll))
                     .clock(clock)
                     .dutyRunner(runner.forOneNode())

@@ -75,6 +75,10 @@ public final class BootstrapPromises {
 
     /** The file with the record of a group; empty for records in memory. */
     public Optional<Path> fileOf(String group) {
-        return directory.map(path -> path.resolve("bootstrap-" + group + ".hosts"));
+        return directory.map(path -> fileIn(path, group));
+    }
+
+    static Path fileIn(Path directory, String group) {
+        return directory.resolve("bootstrap-" + group + ".hosts");
     }
 }

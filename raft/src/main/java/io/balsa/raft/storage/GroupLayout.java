@@ -1,11 +1,14 @@
 package io.balsa.raft.storage;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Where an application's groups keep their data, for the members and for the tools that restore them. */
 public final class GroupLayout {
     /** The name of the group of a {@code RaftGroup}, on connections and in its store's position. */
     public static final String ONLY_GROUP = "only";
+
+    private static final String PREFIX = "group-";
 
     private GroupLayout() {}
 
@@ -16,7 +19,14 @@ public final class GroupLayout {
 
     /** The data directory of one group of a host. */
     public static Path directoryOf(Path host, String group) {
-        return host.resolve("group-" + group);
+        return host.resolve(PREFIX + group);
+    }
+
+    /** The group whose data directory would have this name. */
+    static Optional<String> groupOf(String fileName) {
+        return Optional.of(fileName)
+                .filter(name -> name.matches(PREFIX + "[A-Za-z0-9._-]{1,64}"))
+                .map(name -> name.substring(PREFIX.length()));
     }
 
     /** The directories of a state on disk, below the data directory of its group. */

@@ -52,10 +52,14 @@ public final class KnownMembersFile implements KnownMembers {
      * @param group its name; it is a part of the name of the file
      */
     public static KnownMembersFile beside(Path directory, String group, String clusterId, Collection<NodeId> listed) {
+        return new KnownMembersFile(
+                directory.toAbsolutePath().normalize(), fileBeside(directory, group), clusterId, listed);
+    }
+
+    static Path fileBeside(Path directory, String group) {
         Path absolute = directory.toAbsolutePath().normalize();
         String ofGroup = group.isEmpty() ? "" : ".group-" + group;
-        return new KnownMembersFile(
-                absolute, absolute.resolveSibling(absolute.getFileName() + ofGroup + ".members"), clusterId, listed);
+        return absolute.resolveSibling(absolute.getFileName() + ofGroup + ".members");
     }
 
     @Override

@@ -32,6 +32,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
     private static final int READ_BYTES = 1 << 20;
 
+    /** Under load there is always more to do, and the syncs take it over. */
+    private static final int MAX_COMPACTION_STEPS = 1024;
+
     private final String where;
     private final String storeId;
     private final Journal journal;
@@ -143,6 +146,11 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
         return new TreeSet<>(groups.keySet());
     }
 
+    /** Whether the log of a group is here. */
+    public boolean has(String group) {
+        return groups.containsKey(group);
+    }
+
     /** The store id of a group's data directory. Empty if this log has no such group. */
     Optional<String> storeIdOf(String group) {
         return Optional.ofNullable(groups.get(group)).map(GroupState::storeId);
@@ -187,8 +195,8 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
                     Reason.OTHER_LOG,
                     "the log of group '" + group + "' in " + where + " belongs to the data directory with store id "
                             + state.storeId() + ", not to the one with store id " + groupStoreId
-                            + ": this directory lacks the votes that belong to the log. If the other directory is lost, remove the log"
-                            + " (SharedGroupLogs.remove) and let this server join the group under a new name");
+                            + ": this directory lacks the votes that belong to the log. If the other directory is lost, remove this"
+                            + " member from that group, and add it again; with a RaftHost, first call SharedGroupLogs.remove");
         }
         // A log that was just opened must be durable, since the node counts its entries as stored.
         journal.sync(state.lastAt());
@@ -221,6 +229,13 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
             }
         } finally {
             open.remove(group);
+        }
+    }
+
+    /** Frees the space of removed logs now, since a host without traffic has no idle turns. Syncs go on between its steps. */
+    void compact() {
+        for (int step = 0; step < MAX_COMPACTION_STEPS && compaction.isDue(); step++) {
+            journal.atDisk(compaction::step);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.server.command;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.catalog.Move;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
@@ -60,7 +61,7 @@ public final class MemberCommand {
         change(
                 cluster,
                 output,
-                () -> new MembershipChange.AddLearner(nodeId(id), reachable(address)),
+                () -> new MembershipChange.AddLearner(newMember(cluster, id), reachable(address)),
                 () -> id + " is a learner now; once it has caught up, `balsa member promote " + id + selection(cluster)
                         + "` lets it vote; " + listIt(cluster, id));
     }
@@ -142,6 +143,17 @@ public final class MemberCommand {
             return "add " + id + " to the other members' list too, before their next start";
         }
         return "name " + id + " under `nodes` in the files of the other nodes too, which need no restart for that";
+    }
+
+    /** A group that returns to a host of many gets a new replica there, with an id of its own. */
+    private static NodeId newMember(Cluster cluster, String typed) {
+        NodeId host = nodeId(typed);
+        return cluster.group().isEmpty()
+                ? host
+                : ClusterStatus.ask(cluster, ClusterStatus.SHORT)
+                        .best()
+                        .flatMap(status -> Move.nextReplicaOn(host, status.configuration()))
+                        .orElse(host);
     }
 
     /** What a command line that the user may copy needs, to reach the same group. */

@@ -7,6 +7,7 @@ import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.DirectoryOfNewCluster;
 import io.balsa.raft.storage.FormerGroup;
+import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
@@ -103,6 +104,13 @@ final class NewCluster {
                     ExitCode.DATA_DIRECTORY_FOREIGN,
                     host + " has other data than the groups of node " + config.nodeId() + " of cluster '"
                             + config.clusterId() + "'; choose another node.data_directory in " + file);
+        }
+        // The host would take the new directory for what is left of that group, and erase it.
+        if (GroupFiles.isKnown(host, group)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--group: cluster '" + config.clusterId() + "' has or had a group '" + group
+                            + "'; choose a new name");
         }
     }
 

@@ -1,0 +1,77 @@
+package io.balsa.raft;
+
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.StateMachine;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The state and the options of one replica that a host is about to start; see {@link RaftGroups.Builder#eachGroup}. Not thread-safe. */
+public final class GroupSetup {
+    private final String name;
+    private final Map<String, String> properties;
+    private final GroupDescription<?> description;
+    private final Optional<Path> directory;
+
+    Supplier<Replica<?>> newReplica;
+    UnaryOperator<RaftOptions.Builder> options = UnaryOperator.identity();
+    Consumer<RaftGroup<?>> onStart = replica -> {};
+
+    GroupSetup(String name, Map<String, String> properties, GroupDescription<?> description, Optional<Path> directory) {
+        this.name = name;
+        this.properties = properties;
+        this.description = description;
+        this.directory = directory;
+    }
+
+    /** The name of the group. */
+    public String name() {
+        return name;
+    }
+
+    /** What was given to {@link RaftGroups#create(String, java.util.Collection, Map)}; the same on each host and at each start. */
+    public Map<String, String> properties() {
+        return properties;
+    }
+
+    /** Like {@link RaftGroup.Builder#state}. */
+    public GroupSetup state(Supplier<? extends ReplicatedState> newState) {
+        Objects.requireNonNull(newState, "state");
+        newReplica = () -> Replica.of(newState);
+        return this;
+    }
+
+    /** Like {@link RaftGroup.Builder#diskState}. */
+    public GroupSetup diskState(DiskState.Opener<? extends DiskState> opener) {
+        Objects.requireNonNull(opener, "opener");
+        newReplica = () -> Replica.onDisk(opener, description, name, directory);
+        return this;
+    }
+
+    /** Like {@link RaftGroup.Builder#stateMachine}. */
+    public GroupSetup stateMachine(StateMachine machine) {
+        Objects.requireNonNull(machine, "stateMachine");
+        newReplica = () -> Replica.of(machine);
+        return this;
+    }
+
+    /**
+     * Gets the replica once it has started, to add listeners or bind {@link GroupMetrics}. It is called on the thread that has started it, and must
+     * not wait for the group. If it throws, the replica closes and counts as failed.
+     */
+    public GroupSetup onStart(Consumer<RaftGroup<?>> action) {
+        onStart = onStart.andThen(Objects.requireNonNull(action, "action"));
+        return this;
+    }
+
+    /** Changes the host's options of Raft for this replica. */
+    public GroupSetup options(UnaryOperator<RaftOptions.Builder> change) {
+        options = Objects.requireNonNull(change, "change");
+        return this;
+    }
+}

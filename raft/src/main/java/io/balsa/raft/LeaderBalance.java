@@ -1,0 +1,98 @@
+package io.balsa.raft;
+
+import io.balsa.raft.catalog.Incarnation;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.MemberMessages;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Spreads the leaders of many groups over their hosts. Each host announces how many it leads, and hands some to followers that lead clearly
+ * fewer and have the same priority. A host that announces nothing gets none. Thread-safe.
+ */
+final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
+    private static final String TOPIC = "group-leaders";
+    private static final int CLOSING = -1;
+
+    /** Commands wait during a transfer, and other hosts hand over at the same time, unaware of these. */
+    private static final int MAX_TRANSFERS_PER_ROUND = 32;
+
+    /** A difference of one in so many leaders is tolerated, so that hosts don't trade them back and forth. */
+    private static final int TOLERANCE = 20;
+
+    private final MemberMessages messages;
+    private final LeaderPriorities priorities;
+    private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
+    private final Map<NodeId, Integer> announced = new ConcurrentHashMap<>();
+    private boolean isClosed;
+
+    LeaderBalance(MemberMessages messages, LeaderPriorities priorities) {
+        this.messages = messages;
+        this.priorities = priorities;
+    }
+
+    void begin() {
+        messages.receive(TOPIC, this);
+    }
+
+    /** Called once a second. */
+    synchronized void round() {
+        if (isClosed) {
+            return;
+        }
+        List<LeaderPriorities.Member> led = priorities.leaders();
+        // Each announcement is used once, since the next one reflects the transfers of this round.
+        Map<NodeId, Integer> counts = new HashMap<>(announced);
+        announced.clear();
+        int own = led.size();
+        for (LeaderPriorities.Member group : led) {
+            int limit = own - Math.max(2, own / TOLERANCE);
+            if (led.size() - own < MAX_TRANSFERS_PER_ROUND
+                    && counts.values().stream().anyMatch(count -> count <= limit)) {
+                Optional<NodeId> successor = group.equalVoters()
+                        .filter(voter -> counts.getOrDefault(Incarnation.hostOf(voter), Integer.MAX_VALUE) <= limit)
+                        .min(Comparator.comparing(voter -> counts.get(Incarnation.hostOf(voter))));
+                if (successor.isPresent()) {
+                    group.handOverTo(successor.get());
+                    counts.merge(Incarnation.hostOf(successor.get()), 1, Integer::sum);
+                    own--;
+                }
+            }
+        }
+        announce(own);
+    }
+
+    private void announce(int leaders) {
+        byte[] message = ByteBuffer.allocate(Integer.BYTES).putInt(leaders).array();
+        connected.forEach(host -> messages.send(TOPIC, host, message));
+    }
+
+    @Override
+    public void received(NodeId from, byte[] bytes) {
+        int leaders = bytes.length >= Integer.BYTES ? ByteBuffer.wrap(bytes).getInt() : CLOSING;
+        announced.compute(from, (host, before) -> leaders < 0 ? null : leaders);
+    }
+
+    @Override
+    public void connected(NodeId to) {
+        connected.add(to);
+    }
+
+    @Override
+    public void disconnected(NodeId to) {
+        connected.remove(to);
+    }
+
+    /** Call this before the groups close, or the peers would return the leaderships that they hand over. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        announce(CLOSING);
+    }
+}

@@ -1,0 +1,299 @@
+package io.balsa.raft.catalog;
+
+import io.balsa.raft.catalog.GroupCatalog.Name;
+import io.balsa.raft.catalog.Incarnation.Phase;
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Creates, moves and deletes groups for one host. A call first asks the peers about the name, and changes nothing until those that it needs
+ * have responded. It then records its intent in the {@link GroupCatalog}, and only watches from there on. Thread-safe. Futures complete with
+ * the catalog's lock held.
+ */
+public final class CatalogCalls {
+    private static final int MAX_CALLS = 16 << 10;
+
+    /** Hears how far a new replica has come. Called with the catalog's lock held. */
+    public interface Progress {
+        void copied(long index, long lastIndex);
+    }
+
+    private final GroupCatalog catalog;
+    private final long timeoutTicks;
+    private final List<Call> calls = new ArrayList<>();
+    private boolean isClosed;
+
+    public CatalogCalls(GroupCatalog catalog, Duration timeout) {
+        this.catalog = catalog;
+        this.timeoutTicks = timeout.toMillis() / GroupCatalog.TICK_MILLIS + 1;
+    }
+
+    private abstract class Call {
+        final String group;
+        final String what;
+        final CompletableFuture<Void> result = new CompletableFuture<>();
+        final Set<NodeId> needed = new TreeSet<>();
+        long ticksLeft = timeoutTicks;
+
+        /** The incarnation in which the intent is recorded; null until then. */
+        Incarnation begun;
+
+        Call(String verb, String group, Collection<NodeId> needed) {
+            this.group = group;
+            this.what = verb + " group '" + group + "'";
+            this.needed.addAll(needed);
+        }
+
+        /** Returns what is known with the intent in it; empty to wait. */
+        abstract Optional<Incarnation> begin(Incarnation known);
+
+        abstract boolean hasSucceeded(Name name);
+
+        NotAppliedException rejected(String why) {
+            return new NotAppliedException("can't " + what + ": " + why);
+        }
+
+        String addressOf(NodeId host) {
+            return catalog.host.addressOf(host).orElseThrow(() -> rejected("node " + host + " has no address"));
+        }
+
+        void poll(Name name) {
+            Set<NodeId> responded = catalog.responded(name);
+            if (begun == null && responded.containsAll(needed) && GroupCatalog.isMajority(responded, catalog.listed)) {
+                begin(name.known).ifPresent(next -> {
+                    begun = next;
+                    name.known = next;
+                    catalog.advance(name);
+                });
+            }
+            if (begun != null && name.work.isDone() && hasSucceeded(name)) {
+                result.complete(null);
+            }
+        }
+
+        RequestException gaveUp(Name name, String when) {
+            Set<NodeId> silent = new TreeSet<>(needed);
+            silent.addAll(catalog.listed);
+            name.known.members().members().forEach(member -> silent.add(Incarnation.hostOf(member)));
+            silent.remove(catalog.self);
+            silent.removeAll(catalog.host.peers());
+            String why = silent.isEmpty()
+                    ? ""
+                    : "; " + silent
+                            + " are down, not listed, of an earlier version, or run no group and lack eachGroup(…)";
+            return begun == null
+                    ? rejected("the hosts that it needs did not respond " + when + why)
+                    : new OutcomeUnknownException("the call to " + what + " did not finish " + when + why
+                            + ". The hosts continue with it, and repeating the call waits for that");
+        }
+    }
+
+    /** Succeeds also if the group exists with these initial members and properties. */
+    public CompletableFuture<Void> create(String group, Set<NodeId> hosts, Map<String, String> properties) {
+        return add(new Call("create", group, hosts) {
+            @Override
+            Optional<Incarnation> begin(Incarnation known) {
+                if (known.phase() == Phase.DELETING) {
+                    return Optional.empty();
+                }
+                Map<NodeId, String> initial = new TreeMap<>();
+                hosts.forEach(host -> initial.put(host, addressOf(host)));
+                Incarnation wanted = new Incarnation(
+                        known.number() + (known.isLive() ? 0 : 1),
+                        Phase.CREATING,
+                        Configuration.of(initial),
+                        properties,
+                        Configuration.EMPTY,
+                        List.of());
+                if (known.isLive() && !known.isSameGroup(wanted)) {
+                    throw taken();
+                }
+                return Optional.of(known.merge(wanted));
+            }
+
+            private NotAppliedException taken() {
+                return rejected(
+                        "a group with other initial members or properties has this name; delete it first, or join it");
+            }
+
+            @Override
+            boolean hasSucceeded(Name name) {
+                Incarnation saved = name.saved.incarnation();
+                if (saved.number() > begun.number() || (saved.number() == begun.number() && !saved.isLive())) {
+                    throw new OutcomeUnknownException("group '" + group + "' was deleted while it was being created");
+                } else if (saved.phase() == Phase.ACTIVE
+                        && saved.number() == begun.number()
+                        && !saved.isSameGroup(begun)) {
+                    throw taken();
+                }
+                return saved.phase() == Phase.ACTIVE && saved.isSameGroup(begun);
+            }
+
+            @Override
+            RequestException gaveUp(Name name, String when) {
+                boolean hasRival = begun != null
+                        && name.heard.values().stream()
+                                .map(CatalogEntry::incarnation)
+                                .anyMatch(other -> other.number() == begun.number() && !other.isSameGroup(begun));
+                return hasRival
+                        ? new OutcomeUnknownException("another host creates group '" + group
+                                + "' with other members or properties; if neither call succeeds, delete the group")
+                        : super.gaveUp(name, when);
+            }
+        });
+    }
+
+    /** Succeeds also if there is no such group. */
+    public CompletableFuture<Void> delete(String group) {
+        return add(new Call("delete", group, Set.of()) {
+            @Override
+            Optional<Incarnation> begin(Incarnation known) {
+                return Optional.of(known.isLive() ? known.in(Phase.DELETING) : known);
+            }
+
+            @Override
+            boolean hasSucceeded(Name name) {
+                Incarnation saved = name.saved.incarnation();
+                return !name.hasLeftovers
+                        && (saved.number() > begun.number()
+                                || (saved.number() == begun.number() && saved.phase() == Phase.DELETED));
+            }
+        });
+    }
+
+    /**
+     * Adds a voter on a host. The timeout counts from the last progress. Succeeds also if the move has been made.
+     *
+     * @param from the host whose voter it replaces, if any
+     */
+    public CompletableFuture<Void> move(String group, Optional<NodeId> from, NodeId to, Progress progress) {
+        return add(new Call(from.isPresent() ? "move" : "join", group, Set.of(to)) {
+            private Move move;
+            private long copied = -1;
+            private long reports;
+
+            @Override
+            Optional<Incarnation> begin(Incarnation known) {
+                if (!known.isLive()) {
+                    throw rejected("there is no such group");
+                } else if (known.members().isEmpty()) {
+                    return Optional.empty();
+                }
+                Optional<NodeId> leaving = from.flatMap(known::memberOn);
+                Optional<NodeId> present = known.memberOn(to);
+                boolean votes = present.filter(known.members()::isVoter).isPresent();
+                boolean hasLeft = from.isEmpty()
+                        || (leaving.isEmpty() && known.members().removed().contains(from.get()));
+                if (votes && !hasLeft) {
+                    throw rejected("node " + to + " has a replica already");
+                } else if (!votes
+                        && from.isPresent()
+                        && leaving.filter(known.members()::isVoter).isEmpty()) {
+                    throw rejected("node " + from.get() + " is not among its voters, "
+                            + known.members().voters());
+                }
+                NodeId joining = present.or(() -> Move.nextReplicaOn(to, known.members()))
+                        .orElseThrow(
+                                () -> rejected("it can return only to a host whose name has at most 50 characters"));
+                Set<NodeId> peers = catalog.host.peers();
+                if (known.isListed()
+                        && joining.isOnNewDisk()
+                        && !known.members().members().stream()
+                                .map(Incarnation::hostOf)
+                                .allMatch(host -> host.equals(catalog.self) || peers.contains(host))) {
+                    // A released version would close its connection to the returning host.
+                    return Optional.empty();
+                }
+                move = new Move(joining, addressOf(to), leaving);
+                return Optional.of(known.with(move));
+            }
+
+            @Override
+            boolean hasSucceeded(Name name) {
+                Incarnation saved = name.saved.incarnation();
+                if (!name.known.isLive() || !name.known.isSameGroup(begun)) {
+                    throw rejected("it was deleted");
+                }
+                Long index = name.learners.get(move.joining());
+                if (index != null && name.reports != reports) {
+                    // Any report counts as progress, since the index stands still while a snapshot is sent.
+                    ticksLeft = timeoutTicks;
+                    if (index > copied) {
+                        copied = index;
+                        progress.copied(index, name.lastIndex);
+                    }
+                }
+                reports = name.reports;
+                if (!saved.isSameGroup(begun) || !move.isOver(saved.members())) {
+                    return false;
+                } else if (!saved.members().isVoter(move.joining())
+                        || move.leaving().filter(saved.members()::isMember).isPresent()) {
+                    throw new OutcomeUnknownException("another change has overtaken the call to " + what
+                            + "; its members are now " + saved.members().members());
+                }
+                return !name.hasLeftovers;
+            }
+        });
+    }
+
+    private CompletableFuture<Void> add(Call call) {
+        synchronized (catalog) {
+            if (isClosed) {
+                return CompletableFuture.failedFuture(call.rejected("node " + catalog.self + " is closed"));
+            } else if (calls.size() >= MAX_CALLS) {
+                return CompletableFuture.failedFuture(
+                        new BusyException(MAX_CALLS + " calls that create, move or delete groups are in flight"));
+            }
+            Name name = catalog.name(call.group);
+            name.heard.clear();
+            catalog.ask(name);
+            calls.add(call);
+            return call.result;
+        }
+    }
+
+    /** Call this after each {@link GroupCatalog#tick}. */
+    public void tick() {
+        synchronized (catalog) {
+            for (Call call : List.copyOf(calls)) {
+                Name name = catalog.name(call.group);
+                try {
+                    call.poll(name);
+                    if (!call.result.isDone() && --call.ticksLeft <= 0) {
+                        throw call.gaveUp(name, "in time");
+                    }
+                } catch (RequestException failure) {
+                    call.result.completeExceptionally(failure);
+                }
+                if (call.result.isDone()) {
+                    calls.remove(call);
+                    catalog.forgetIfUnused(name);
+                }
+            }
+        }
+    }
+
+    /** Fails all calls, including later ones. */
+    public void close() {
+        synchronized (catalog) {
+            isClosed = true;
+            calls.forEach(call -> call.result.completeExceptionally(
+                    call.gaveUp(catalog.name(call.group), "before node " + catalog.self + " closed")));
+            calls.clear();
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.balsa.raft.catalog;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What a host knows of the latest group with some name. It only advances: through the phases, and then to the next number. So hosts can
+ * exchange it in any order, and a deleted one is its own tombstone.
+ *
+ * @param number how many groups had this name before
+ * @param initial the initial members; empty for a group that was bootstrapped from the member lists of its hosts
+ * @param members the latest committed members that are known, never joint; empty if none are
+ * @param moves those that are not over
+ */
+public record Incarnation(
+        long number,
+        Phase phase,
+        Configuration initial,
+        Map<String, String> properties,
+        Configuration members,
+        List<Move> moves) {
+    public enum Phase {
+        /** A host that stores this promises the name to these initial members. No replica starts yet. */
+        CREATING,
+        ACTIVE,
+        /** A host that stores this has stopped its replica for good. A majority may still run elsewhere. */
+        DELETING,
+        /** No majority can run any more, so the name is free. */
+        DELETED
+    }
+
+    /** Of a name that was never used. */
+    static final Incarnation NONE = tombstone(-1);
+
+    /** Of a group that was bootstrapped from member lists, as in all released versions. */
+    static final Incarnation LISTED =
+            new Incarnation(0, Phase.ACTIVE, Configuration.EMPTY, Map.of(), Configuration.EMPTY, List.of());
+
+    /** Leaves space for a hash within the 64 characters of a name in a frame. */
+    private static final int MAX_PREFIX = 40;
+
+    public Incarnation {
+        properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
+        moves = moves.stream()
+                .filter(move -> phase == Phase.ACTIVE && !move.isOver(members))
+                .distinct()
+                .sorted(Move.ORDER)
+                .toList();
+    }
+
+    static Incarnation tombstone(long number) {
+        return new Incarnation(number, Phase.DELETED, Configuration.EMPTY, Map.of(), Configuration.EMPTY, List.of());
+    }
+
+    /** The host of a replica. Its first replica of a group has the host's own id. */
+    public static NodeId hostOf(NodeId replica) {
+        return replica.isOnNewDisk() ? NodeId.of(replica.name()) : replica;
+    }
+
+    /** Whether the group was bootstrapped from member lists. Hosts of released versions may be among its members. */
+    public boolean isListed() {
+        return phase != Phase.DELETED && initial.isEmpty();
+    }
+
+    /** The name in Raft's messages. It differs between incarnations, so a replica that was down can't talk to a successor. */
+    public String wireName(String group) {
+        if (isListed()) {
+            return group;
+        }
+        UUID hash = UUID.nameUUIDFromBytes((group + " " + number + " " + initial).getBytes(StandardCharsets.UTF_8));
+        return group.substring(0, Math.min(group.length(), MAX_PREFIX)) + "#"
+                + Long.toHexString(hash.getLeastSignificantBits());
+    }
+
+    boolean isLive() {
+        return phase.compareTo(Phase.ACTIVE) <= 0;
+    }
+
+    /** Whether a host has started it from its list, and none is known to have seen it commit. */
+    boolean mayBeUnborn() {
+        return isListed() && isLive() && members.isEmpty();
+    }
+
+    boolean isSameGroup(Incarnation other) {
+        return number == other.number
+                && initial.voters().equals(other.initial.voters())
+                && properties.equals(other.properties);
+    }
+
+    Optional<NodeId> memberOn(NodeId host) {
+        return members.members().stream().filter(id -> hostOf(id).equals(host)).findFirst();
+    }
+
+    Incarnation in(Phase next) {
+        Configuration known = next == Phase.ACTIVE && members.isEmpty() ? initial : members;
+        return new Incarnation(number, next, initial, properties, known, moves);
+    }
+
+    Incarnation with(Move move) {
+        List<Move> more = Stream.concat(moves.stream(), Stream.of(move)).toList();
+        return new Incarnation(number, phase, initial, properties, members, more);
+    }
+
+    Incarnation withMembers(Configuration committed) {
+        return new Incarnation(number, phase, initial, properties, later(members, committed), moves);
+    }
+
+    /** Combines this with what another host knows. */
+    Incarnation merge(Incarnation other) {
+        if (number != other.number) {
+            return number > other.number ? this : other;
+        }
+        Incarnation ahead = phase.compareTo(other.phase) >= 0 ? this : other;
+        if (ahead.phase == Phase.DELETED) {
+            return ahead;
+        }
+        if (!isSameGroup(other)) {
+            // Rivals for the name. A host keeps its promise, so at most one of them becomes active.
+            return other.mayBeUnborn() ? this : ahead;
+        }
+        return new Incarnation(
+                number,
+                ahead.phase,
+                later(initial, other.initial),
+                properties,
+                later(members, other.members),
+                Stream.concat(moves.stream(), other.moves.stream()).toList());
+    }
+
+    /** Among equals, which differ in addresses, all hosts must choose the same. */
+    private static Configuration later(Configuration one, Configuration other) {
+        int order = Long.compare(age(one), age(other));
+        return (order != 0
+                                ? order
+                                : one.addresses()
+                                        .toString()
+                                        .compareTo(other.addresses().toString()))
+                        >= 0
+                ? one
+                : other;
+    }
+
+    /** Grows with each change of members, since an id only ever goes from learner to voter to removed. */
+    private static long age(Configuration members) {
+        return members.learners().size()
+                + 2L * members.voters().size()
+                + 3L * members.removed().size();
+    }
+}

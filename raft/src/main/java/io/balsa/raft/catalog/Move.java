@@ -1,0 +1,44 @@
+package io.balsa.raft.catalog;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A request for a new replica. It names replicas, not hosts, so a late copy can't affect their successors.
+ *
+ * @param leaving the voter that it replaces; empty to add a voter
+ */
+public record Move(NodeId joining, String address, Optional<NodeId> leaving) {
+    static final Comparator<Move> ORDER = Comparator.comparing(Move::joining)
+            .thenComparing(Move::address)
+            .thenComparing(move -> move.leaving().map(NodeId::value).orElse(""));
+
+    /** The id of a host's next replica. Raft never readmits an id, since its votes and its log are gone. Empty if the name is too long. */
+    public static Optional<NodeId> nextReplicaOn(NodeId host, Configuration members) {
+        long earlier = members.removed().stream()
+                .filter(id -> Incarnation.hostOf(id).equals(host))
+                .count();
+        return earlier == 0 ? Optional.of(host) : host.onNewDisk(String.format(Locale.ROOT, "%08x", earlier));
+    }
+
+    /** Whether it has succeeded or was cancelled. All later members of the group agree. */
+    boolean isOver(Configuration members) {
+        return members.isVoter(joining) || members.removed().contains(joining);
+    }
+
+    MembershipChange nextStep(Configuration members) {
+        if (!members.isLearner(joining)) {
+            return new MembershipChange.AddLearner(joining, address);
+        } else if (leaving.isEmpty()) {
+            return new MembershipChange.Promote(joining);
+        }
+        // Otherwise another move has replaced that voter.
+        return members.isVoter(leaving.get())
+                ? new MembershipChange.Replace(leaving.get(), joining)
+                : new MembershipChange.Remove(joining);
+    }
+}

@@ -1,6 +1,8 @@
 package io.balsa.simulation.planted;
 
+import io.balsa.raft.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
+import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
@@ -30,6 +32,8 @@ final class BugSearch {
             case CLUSTER -> Simulator.run(seed, options);
             case STORES -> SimulatedStores.run(seed, faults);
             case PARTITIONS -> SimulatedPartitions.run(seed);
+            case MEMBER_LISTS -> SimulatedMemberLists.run(seed);
+            case GROUPS -> SimulatedGroups.run(seed);
         };
     }
 

@@ -36,12 +36,20 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
     enum Scenario {
         CLUSTER,
         STORES,
-        PARTITIONS
+        PARTITIONS,
+        GROUPS,
+        MEMBER_LISTS
     }
 
     Scenario scenario() {
         if (name.startsWith("store ")) {
             return Scenario.STORES;
+        }
+        if (name.startsWith("group ")) {
+            return Scenario.GROUPS;
+        }
+        if (name.startsWith("listed group ")) {
+            return Scenario.MEMBER_LISTS;
         }
         return sources().get(0).startsWith("lock/") ? Scenario.PARTITIONS : Scenario.CLUSTER;
     }

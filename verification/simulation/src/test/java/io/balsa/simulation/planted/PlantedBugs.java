@@ -38,6 +38,7 @@ public final class PlantedBugs {
             "generations",
             "snapshots",
             "stores",
+            "groups",
             "state-machine",
             "locks",
             "transactions",

@@ -1,0 +1,261 @@
+package io.balsa.simulation;
+
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Simulates five hosts on which groups are created, moved and deleted, while hosts crash and the network loses, repeats and partitions. Clients
+ * send commands to every replica, and each name must have one history. At the end all hosts must agree, and deleting must leave no data.
+ */
+public final class SimulatedGroups {
+    static final List<NodeId> IDS =
+            Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
+
+    private static final List<String> NAMES = List.of("a", "b");
+    private static final long MILLI = 1_000_000;
+    private static final long CHAOS_NANOS = 30_000 * MILLI;
+    private static final Duration SETTLING = Duration.ofSeconds(60);
+
+    private final World world;
+    private final SplittableRandom random;
+    private final Map<NodeId, SimulatedHost> hosts = new TreeMap<>();
+    private final Map<String, NameHistory> histories = new TreeMap<>();
+    private final Set<NodeId> partitioned = new HashSet<>();
+    private int lossPercent;
+    private long succeededCalls;
+
+    /** The acknowledged commands of all groups that have had one name. */
+    private final class NameHistory {
+        private final String name;
+        private final Map<Long, String> groups = new HashMap<>();
+        private final Set<List<Long>> results = new HashSet<>();
+        private long latest = -1;
+        private long latestSinceNanos;
+        private long value;
+        private long deleted = -1;
+        private long deletions;
+
+        NameHistory(String name) {
+            this.name = name;
+        }
+
+        void propose(SimulatedHost.Replica replica) {
+            long number = replica.incarnation.number();
+            long latestBefore = latest;
+            long valueBefore = value;
+            long deletedBefore = deleted;
+            CompletableFuture<?> unused = replica.node
+                    .submit(new ClientRequest.Propose(new byte[1]))
+                    .thenAccept(response -> {
+                        if (response instanceof ClientResponse.Applied applied) {
+                            long result = CounterMachine.number(applied.result());
+                            String group = replica.incarnation.initial().toString();
+                            check(number > deletedBefore, "group-deleted", "acknowledges after its deletion");
+                            check(number <= deletions, "group-history", "has replaced one that was not deleted");
+                            check(
+                                    groups.computeIfAbsent(number, any -> group).equals(group),
+                                    "group-history",
+                                    "was bootstrapped twice");
+                            check(number >= latestBefore, "group-history", "acknowledges after its successor");
+                            check(
+                                    results.add(List.of(number, result))
+                                            && (number > latestBefore || result > valueBefore),
+                                    "group-history",
+                                    "has lost a command");
+                            acknowledged(number, result);
+                        }
+                    });
+        }
+
+        private void acknowledged(long number, long result) {
+            if (number > latest) {
+                latest = number;
+                latestSinceNanos = world.nowNanos();
+                value = 0;
+            }
+            value = number == latest ? Math.max(value, result) : value;
+        }
+
+        CompletableFuture<Void> delete(SimulatedHost.Server server) {
+            // A response that was in flight may be older than a group that has only just begun.
+            long target = world.nowNanos() - latestSinceNanos > 1_000 * MILLI ? latest : -1;
+            deletions++;
+            return server.calls.delete(name).thenRun(() -> deleted = Math.max(deleted, target));
+        }
+
+        private void check(boolean holds, String invariant, String otherwise) {
+            if (!holds) {
+                throw world.fail(invariant, "group " + name + " " + otherwise);
+            }
+        }
+    }
+
+    private SimulatedGroups(long seed) {
+        world = new World(seed, new Trace(0, Optional.empty()));
+        random = world.random("groups");
+        lossPercent = random.nextInt(10);
+        IDS.forEach(id -> hosts.put(id, new SimulatedHost(this, world, id)));
+        NAMES.forEach(name -> histories.put(name, new NameHistory(name)));
+    }
+
+    /** Runs a seed. The result's operations are the calls that have succeeded. */
+    public static SimulationResult run(long seed) {
+        SimulatedGroups groups = new SimulatedGroups(seed);
+        try {
+            groups.play();
+        } catch (InvariantBroken broken) {
+            // The world has the violation.
+        }
+        World world = groups.world;
+        long commands = groups.histories.values().stream()
+                .mapToLong(history -> history.results.size())
+                .sum();
+        return new SimulationResult(
+                seed,
+                world.violation(),
+                world.trace().hash(),
+                world.nowNanos(),
+                world.executed(),
+                commands,
+                0,
+                groups.succeededCalls,
+                Map.of(),
+                Map.of(),
+                List.of());
+    }
+
+    private void play() {
+        hosts.values().forEach(SimulatedHost::start);
+        repeat(Long.MAX_VALUE, 300, this::propose);
+        repeat(CHAOS_NANOS, 1_500, this::call);
+        repeat(CHAOS_NANOS, random.nextInt(1_000, 4_000), this::fault);
+        world.runUntil(CHAOS_NANOS);
+
+        lossPercent = 0;
+        partitioned.clear();
+        hosts.values().forEach(host -> {
+            host.crashWhileWriting(0);
+            host.start();
+        });
+        // Longer than the timeout of the calls in flight.
+        world.runUntil(CHAOS_NANOS + 6_000 * MILLI);
+        world.demand(SETTLING, this::haveConverged, "the hosts did not agree on where the replicas are");
+        SimulatedHost.Server first = hosts.get(IDS.get(0)).server().orElseThrow();
+        for (String name : first.catalog.placement().keySet()) {
+            Set<List<Long>> results = histories.get(name).results;
+            int before = results.size();
+            world.demand(SETTLING, () -> results.size() > before, "group " + name + " did not commit");
+        }
+        for (NameHistory history : histories.values()) {
+            CompletableFuture<Void> deleted = history.delete(first);
+            world.demand(
+                    SETTLING,
+                    () -> deleted.isDone() && !deleted.isCompletedExceptionally(),
+                    "group " + history.name + " was not deleted");
+        }
+        world.demand(
+                SETTLING,
+                () -> hosts.values().stream().allMatch(host -> host.withData().isEmpty()),
+                "the data of deleted groups was not erased");
+    }
+
+    private boolean haveConverged() {
+        Map<String, SortedSet<String>> actual = new TreeMap<>();
+        hosts.values()
+                .forEach(host -> host.withData().forEach(name -> actual.computeIfAbsent(name, any -> new TreeSet<>())
+                        .add(host.id.value())));
+        return hosts.values().stream()
+                .allMatch(
+                        host -> host.server().orElseThrow().catalog.placement().equals(actual));
+    }
+
+    private void repeat(long untilNanos, int maxMillis, Runnable action) {
+        world.after(random.nextLong(maxMillis * MILLI), () -> {
+            if (world.nowNanos() < untilNanos) {
+                action.run();
+                repeat(untilNanos, maxMillis, action);
+            }
+        });
+    }
+
+    private <T> T any(List<T> those) {
+        return those.get(random.nextInt(those.size()));
+    }
+
+    private void propose() {
+        hosts.values().stream()
+                .flatMap(host -> host.server().stream())
+                .forEach(server -> server.replicas.forEach(
+                        (name, replica) -> histories.get(name).propose(replica)));
+    }
+
+    private void call() {
+        String name = any(NAMES);
+        int kind = random.nextInt(10);
+        // Often several at once, which compete.
+        for (int calls = kind < 2 ? 1 : random.nextInt(1, 4); calls > 0; calls--) {
+            hosts.get(any(IDS)).server().ifPresent(server -> {
+                CompletableFuture<?> unused = call(server, name, kind).thenRun(() -> succeededCalls++);
+            });
+        }
+    }
+
+    private CompletableFuture<Void> call(SimulatedHost.Server server, String name, int kind) {
+        List<String> present = new ArrayList<>(server.catalog.placement().getOrDefault(name, new TreeSet<>()));
+        if (kind < 2) {
+            return histories.get(name).delete(server);
+        } else if (kind < 4 || present.isEmpty()) {
+            Set<NodeId> initial = new TreeSet<>();
+            for (int size = any(List.of(1, 1, 2, 3, 3)); initial.size() < size; ) {
+                initial.add(any(IDS));
+            }
+            return server.calls.create(name, initial, Map.of());
+        }
+        List<NodeId> others =
+                IDS.stream().filter(id -> !present.contains(id.value())).toList();
+        Optional<NodeId> from = kind == 4 ? Optional.empty() : Optional.of(NodeId.of(any(present)));
+        return server.calls.move(name, from, any(others.isEmpty() ? IDS : others), (index, last) -> {});
+    }
+
+    private void fault() {
+        SimulatedHost host = hosts.get(any(IDS));
+        switch (random.nextInt(7)) {
+            case 0 -> host.crash();
+            case 1 -> host.crashWhileWriting(random.nextInt(1, 8));
+            case 2, 6 -> {
+                partitioned.clear();
+                partitioned.addAll(List.of(any(IDS), any(IDS)));
+            }
+            case 3 -> partitioned.clear();
+            default ->
+                hosts.values().stream().filter(any -> random.nextInt(4) > 0).forEach(SimulatedHost::start);
+        }
+    }
+
+    /** Carries a message to the process that runs on a host when it arrives, or loses it. */
+    void carry(NodeId from, NodeId to, boolean mayRepeat, Consumer<SimulatedHost.Server> delivery) {
+        if (partitioned.contains(from) == partitioned.contains(to) && random.nextInt(100) >= lossPercent) {
+            Runnable arrival = () -> hosts.get(to).server().ifPresent(server -> server.run(delivery));
+            world.after(random.nextLong(random.nextInt(50) == 0 ? 300 * MILLI : 20 * MILLI), arrival);
+            if (mayRepeat && random.nextInt(100) < lossPercent) {
+                world.after(random.nextLong(8_000 * MILLI), arrival);
+            }
+        }
+    }
+}

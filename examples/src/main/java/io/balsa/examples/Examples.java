@@ -4,6 +4,7 @@ import io.balsa.examples.discovery.TwoServices;
 import io.balsa.examples.lock.ThreeProcesses;
 import io.balsa.examples.order.ThreeShops;
 import io.balsa.examples.partitions.SharedOutbox;
+import io.balsa.examples.rocksdb.SixteenShards;
 import io.balsa.examples.rocksdb.ThreeStores;
 import io.balsa.examples.springboot.ThreeInstances;
 import io.balsa.examples.springcloud.RollingRestart;
@@ -29,6 +30,8 @@ public final class Examples {
             SharedOutbox::run,
             "rocksdb",
             ThreeStores::run,
+            "shards",
+            SixteenShards::run,
             "spring-boot",
             out -> ThreeInstances.run(out, Path.of(System.getProperty("balsa.example.shop"))),
             "spring-cloud",
@@ -43,7 +46,7 @@ public final class Examples {
             System.exit(EXAMPLES.get(arguments[0]).run(System.out) ? 0 : 1);
         }
         System.err.println(
-                "usage: ./balsa example NAME, where NAME is discovery, lock, order, partitions, rocksdb, spring-boot or spring-cloud");
+                "usage: ./balsa example NAME, where NAME is discovery, lock, order, partitions, rocksdb, shards, spring-boot or spring-cloud");
         System.exit(2);
     }
 }

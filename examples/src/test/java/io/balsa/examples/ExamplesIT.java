@@ -80,6 +80,19 @@ class ExamplesIT {
     }
 
     @Test
+    void shardsKeepEveryAcknowledgedWriteWhileTheyMove() throws Exception {
+        start("shards");
+
+        assertThat(awaitExitCode()).as(Files.readString(out)).isZero();
+
+        assertThat(Files.readAllLines(out))
+                .contains(
+                        "n1 has 16 shards with exactly the acknowledged writes",
+                        "n4 has 8 shards with exactly the acknowledged writes");
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
     void threeApplicationsSurviveTheDeathOfTheirLeader() throws Exception {
         start("spring-boot");
         List<ProcessHandle> instances = awaitInstances();

@@ -40,7 +40,7 @@ final class GroupAssembly<M> {
         this.description = description;
         this.port = port;
         this.group = group;
-        this.calls = parts.keep("calls", new GroupCalls(port, description.settings.clusterId, group));
+        this.calls = parts.keep("calls", new GroupCalls(port, group));
         this.reads = new FunctionReads<>(replica.state());
         this.leaders = new LeaderListeners(member, port.executor());
         parts.keep("listeners", leaders::close);

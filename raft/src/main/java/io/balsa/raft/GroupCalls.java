@@ -1,10 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -29,14 +27,13 @@ final class GroupCalls implements AutoCloseable {
     private final GroupSession session;
 
     /** @param group the name under which the other members know the group */
-    GroupCalls(GroupPort port, String clusterId, String group) {
+    GroupCalls(GroupPort port, String group) {
         // The service of this node, which may start later.
         RaftService node = port.clients().service(group);
         commands = RaftClient.builder()
                 .name(group)
                 .service(port.address(), node)
-                .connector(leader -> new NettyRaftService(
-                        HostAndPort.parse(leader), clusterId, group, LIMITS, port.tls(), port.threads()))
+                .connector(leader -> port.links().to(leader, group))
                 .batchOn(port.threads().taskLoop()::execute)
                 .executor(port.answers())
                 .timer(port.timer().shared())

@@ -8,6 +8,8 @@ import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
+import io.balsa.raft.network.GroupLinks;
+import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
@@ -21,6 +23,7 @@ import java.util.function.Consumer;
  *
  * @param address where the other members reach this process
  * @param clients accepts the commands that other members pass on
+ * @param links pass commands on to the other members
  * @param tls of the connections to and from the other members
  * @param executor calls the application's listeners
  * @param answers completes the futures of calls
@@ -29,6 +32,7 @@ import java.util.function.Consumer;
 record GroupPort(
         String address,
         GroupClients clients,
+        GroupLinks links,
         Tls tls,
         NetworkThreads threads,
         Executor executor,
@@ -46,9 +50,9 @@ record GroupPort(
             Consumer<Runnable> beforeSync,
             OpenParts parts) {
         Executor callbacks = description.callbacks(parts);
-        Tls tls = Tls.openForNode(
+        Tls ofNode = Tls.openForNode(
                 description.tls, HostAndPort.parse(identity.clientAddress()).host());
-        tls = description.acceptsClientCertificates ? tls.admittingClients() : tls;
+        Tls tls = description.acceptsClientCertificates ? ofNode.admittingClients() : ofNode;
         HeapBounds heap = HeapBounds.ofThisProcess();
         ClientCapacity capacity =
                 new ClientCapacity(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);
@@ -57,6 +61,10 @@ record GroupPort(
         return new GroupPort(
                 identity.clientAddress(),
                 new GroupClients(identity, limits, capacity),
+                parts.keep(
+                        "links",
+                        new GroupLinks((address, group) -> new NettyRaftService(
+                                address, identity.clusterId(), group, GroupCalls.LIMITS, tls, threads))),
                 tls,
                 threads,
                 callbacks,

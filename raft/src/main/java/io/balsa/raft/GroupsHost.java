@@ -113,6 +113,7 @@ final class GroupsHost implements AutoCloseable {
         this.eachGroup = description.eachGroup;
         HostAndPort own = members.get(description.id);
         NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(GroupLayout::logsOf));
+        settings.dataDirectory().ifPresent(path -> parts.keep("lock of the groups", DataDirectory.lockGroups(path)));
         NodeIdentity identity = data.identity(own.toString());
         NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofNode(description.id.value()));
         port = GroupPort.open(description, identity, threads, action -> {}, parts);
@@ -127,6 +128,7 @@ final class GroupsHost implements AutoCloseable {
                         port.tls(),
                         threads));
         transports.serve(port.clients());
+        port.links().shareWith(transports);
         transports.hostReplicas(members.keySet());
         peers = GroupPeers.over(transports, options, description.applicationVersion);
         balance = new LeaderBalance(transports.memberMessages(), peers.priorities());
@@ -410,7 +412,7 @@ final class GroupsHost implements AutoCloseable {
                     + ". To give up the whole group and free its name, call delete(\"" + group + "\"). To keep it, "
                     + description.wayOut());
         }
-        DataDirectory directory = own.keep("data directory", DataDirectory.open(path, settings.clusterId, id))
+        DataDirectory directory = own.keep("data directory", DataDirectory.openOfGroup(path, settings.clusterId, id))
                 .useKeys(settings.encryption);
         return new NodeData.Storage(
                 own.keep("log", directory.openLog(logs, group)),

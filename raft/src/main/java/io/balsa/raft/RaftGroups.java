@@ -21,8 +21,7 @@ import java.util.stream.Collectors;
  * one log on disk, so that one sync covers all of them. Each group has its own state and leader. One whose state is slow or blocks, or
  * that halts or closes, holds up no other. Thread-safe.
  *
- * <p>If the leader of a group is in another process, that group also has a connection for the commands of this process.
- * The connection is closed after a minute without commands. A process accepts at most 4,096 such connections.
+ * <p>Commands for leaders in another process share a second connection to it, which is closed after a minute without commands.
  *
  * <p>With {@link Builder#eachGroup}, groups are {@linkplain #create created}, {@linkplain #move moved} and {@linkplain #delete deleted} at run time,
  * from any host. These calls need a majority of the hosts in the builder's list, and have its request timeout. Their futures complete on its

@@ -4,20 +4,28 @@ import static io.balsa.raft.Words.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.storage.DataDirectory;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many groups in each of several processes. They share one port and one log. */
@@ -52,6 +60,74 @@ class RaftGroupsTest {
 
     private static String tea(RaftGroup<Words> group) throws Exception {
         return get(group.read(state -> state.words.get("tea")));
+    }
+
+    @Test
+    @Tag("slow")
+    @EnabledOnOs(OS.LINUX)
+    void moreGroupsNeedNoMoreOpenFilesAndEachCommandReachesItsOwnGroup() throws Exception {
+        IDS.forEach(this::open);
+        int count = 24;
+        List<List<RaftGroup<Words>>> groups = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            String name = "g" + i;
+            groups.add(open.stream().map(host -> host.start(name, Words::new)).toList());
+        }
+        List<CompletableFuture<?>> commands = new ArrayList<>();
+        for (int host = 0; host < IDS.size(); host++) {
+            for (int i = 0; i < count; i++) {
+                commands.add(propose(groups.get(i).get(host), IDS.get(host) + "=g" + i));
+            }
+        }
+        get(CompletableFuture.allOf(commands.toArray(CompletableFuture[]::new)));
+
+        for (int i = 0; i < count; i++) {
+            Map<String, String> words = get(groups.get(i).get(0).read(state -> Map.copyOf(state.words)));
+            assertThat(words).isEqualTo(Map.of("n1", "g" + i, "n2", "g" + i, "n3", "g" + i));
+        }
+        Awaitility.await().atMost(PATIENCE.dividedBy(2)).ignoreExceptions().untilAsserted(() -> {
+            assertThat(openFiles()).noneMatch(file -> file.startsWith(data.toString()) && file.contains("/group-"));
+            // From each of the others, one for Raft and one for commands.
+            assertThat(connectionsTo(
+                            HostAndPort.parse(members.addresses.get("n1")).port()))
+                    .isBetween(2L, 4L);
+        });
+    }
+
+    private static List<String> openFiles() throws IOException {
+        List<String> files = new ArrayList<>();
+        for (File descriptor : new File("/proc/self/fd").listFiles()) {
+            files.add(descriptor.getCanonicalPath());
+        }
+        return files;
+    }
+
+    private static long connectionsTo(int port) throws IOException {
+        String local = String.format(Locale.ROOT, ":%04X", port);
+        long count = 0;
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+                String[] fields = line.strip().split("\\s+", -1);
+                count += fields[1].endsWith(local) && fields[3].equals("01") ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    @Test
+    void aRunningHostKeepsOthersOutOfTheDirectoriesOfItsGroups() {
+        RaftGroups host = open("n1");
+        host.start("teas", Words::new);
+        Path teas = data.resolve("n1").resolve("group-teas");
+        Supplier<DataDirectory> command = () -> DataDirectory.open(teas, RaftGroups.Builder.CLUSTER_ID, host.id());
+
+        assertThatThrownBy(command::get).hasMessageContaining("in use by the host of its group");
+
+        host.close();
+        try (DataDirectory used = command.get()) {
+            assertThatThrownBy(() -> open("n1").start("teas", Words::new))
+                    .hasMessageContaining(used.path() + " is in use");
+        }
     }
 
     @Test

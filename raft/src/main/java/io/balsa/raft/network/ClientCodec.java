@@ -158,7 +158,8 @@ public final class ClientCodec {
                 yield new ClientRequest.TransferLeadership(
                         target.isEmpty() ? Optional.empty() : Optional.of(nodeId(target)));
             }
-            case KEEP_ALIVE, REQUEST_NOT_SET -> throw new MalformedFrameException("a frame without a known request");
+            case KEEP_ALIVE, SELECT_GROUP, REQUEST_NOT_SET ->
+                throw new MalformedFrameException("a frame without a known request");
         };
     }
 

@@ -57,7 +57,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             .setKeepAlive(ClientResponseFrame.KeepAlive.getDefaultInstance())
             .build();
 
-    private final RaftService service;
+    /** Null unless groups share this connection. */
+    private final GroupSwitch groups;
+
     private final ServiceLimits limits;
     private final ClientCapacity capacity;
     private final RefusalLog refusals;
@@ -72,6 +74,12 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private final Map<Long, ClientRequest> pending = new HashMap<>();
     /** The number of pending requests of each {@link RequestKind}. */
     private final int[] counts = new int[RequestKind.values().length];
+
+    /** On a shared connection, the group of each pending request that is no command, since a read may run again later. */
+    private final Map<Long, RaftService> groupsOfPending = new HashMap<>();
+
+    /** Gets the requests that arrive now. */
+    private RaftService service;
 
     private ChannelHandlerContext context;
     private Runnable writeAnswers;
@@ -106,6 +114,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     ClientConnection(
             RaftService service, ServiceLimits limits, ClientCapacity capacity, RefusalLog refusals, String host) {
         this.service = service;
+        this.groups = service instanceof GroupSwitch shared ? shared : null;
         this.limits = limits;
         this.capacity = capacity;
         this.window = new AnswerWindow(capacity);
@@ -166,6 +175,13 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         }
         ClientRequestFrame frame =
                 Frames.parse(ClientRequestFrame.parser(), gathered == null ? Arrays.copyOf(content, size) : content);
+        if (frame.hasSelectGroup()) {
+            FrameChecks.require(groups != null, "the selection of a group on a connection that is not shared");
+            FrameChecks.require(size <= IncomingFrame.SMALL_BYTES, "an overlong name of a group");
+            submitGathered();
+            service = groups.select(frame.getSelectGroup());
+            return;
+        }
         if (frame.hasKeepAlive()) {
             endWatch(pending.get(frame.getKeepAlive().getEndedWatch()));
             FrameBatch batch = FrameBatch.ofThread();
@@ -228,7 +244,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             throws MalformedFrameException {
         FrameChecks.require(!pending.containsKey(id), "a correlation id that another request still uses");
         RequestKind kind = RequestKind.of(request);
-        if (counts[kind.place()] >= limits.maxRequestsPerConnection()) {
+        // A few blocked groups would use up the limit of a shared connection. The charge below still bounds it.
+        if (groups == null && counts[kind.place()] >= limits.maxRequestsPerConnection()) {
             reject(
                     id,
                     new ClientResponse.Busy("this connection has " + limits.maxRequestsPerConnection()
@@ -247,6 +264,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             return;
         }
         submitGathered();
+        if (groups != null) {
+            groupsOfPending.put(id, service);
+        }
         if (waiting != null && waiting.isFull() && request instanceof ClientRequest.Read) {
             waiting.defer(new WaitingRead(id, request, bytes));
         } else {
@@ -303,7 +323,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     /** @param waited null if the request has not waited for memory */
     private void execute(long id, ClientRequest request, long requestBytes, WaitingRead waited) {
-        submit(request)
+        submit(groups == null ? service : groupsOfPending.getOrDefault(id, groups), request)
                 .whenComplete((response, failure) -> answered(
                         id,
                         request,
@@ -312,7 +332,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
                         waited));
     }
 
-    private CompletableFuture<ClientResponse> submit(ClientRequest request) {
+    private static CompletableFuture<ClientResponse> submit(RaftService service, ClientRequest request) {
         try {
             return service.submit(request);
         } catch (RuntimeException e) {
@@ -470,6 +490,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     private void forget(Answered answer) {
         pending.remove(answer.id());
+        if (groups != null) {
+            groupsOfPending.remove(answer.id());
+        }
         counts[RequestKind.of(answer.request()).place()]--;
         endWatch(answer.request());
     }

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class GroupClients {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClients.class);
 
+    /** In place of a group's name, asks for a connection that selects the group of each request. */
+    static final String ALL_GROUPS = "*";
+
     private static final String GROUPS_ONLY =
             "this server replicates an application's own state, and takes no clients of a coordination cluster";
 
@@ -104,6 +107,9 @@ public final class GroupClients {
     }
 
     private RaftService serviceFor(Hello hello) {
+        if (hello.getGroup().equals(ALL_GROUPS) && serves() == HelloReply.Serves.MANY_GROUPS) {
+            return new GroupSwitch(this::serviceOrRedirect, services::size);
+        }
         String group = hello.getGroup().isEmpty() ? onlyGroup : hello.getGroup();
         return group.isEmpty() ? GroupSummary.serviceOf(services) : serviceOrRedirect(group);
     }

@@ -349,6 +349,12 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         return connections.facts().servingGroupsBeside(clientAddress).flatMap(this::groupAddressOf);
     }
 
+    /** Tells whether the peer with this client address accepts one connection for all its groups. Earlier versions announce no command format. */
+    public BooleanSupplier sharesConnections(String clientAddress) {
+        Optional<NodeId> peer = connections.facts().servingGroupsBeside(clientAddress);
+        return () -> peer.isPresent() && commandFormatOf(peer.get()) > 0;
+    }
+
     /** The address at which a peer accepts clients of its groups; empty if it does not. */
     Optional<HostAndPort> groupAddressOf(NodeId peer) {
         return connections.facts().isServingGroups(peer)

@@ -278,6 +278,11 @@ public final class NettyRaftService implements RaftConnection {
                 : response;
     }
 
+    /** Sends a request to one group, over a connection to {@link GroupClients#ALL_GROUPS}. */
+    CompletableFuture<ClientResponse> submitTo(String group, ClientRequest request) {
+        return way.link.submit(group, request, request);
+    }
+
     @Override
     public void takeBack(CompletableFuture<ClientResponse> request) {
         way.link.takeBack(request);

@@ -30,6 +30,7 @@ public final class PendingRequest extends CompletableFuture<ClientResponse> {
     private boolean sent;
 
     private boolean withdrawn;
+    private String group = "";
     private long endNanos;
     private Copy copy = Copy.NONE;
 
@@ -57,6 +58,16 @@ public final class PendingRequest extends CompletableFuture<ClientResponse> {
     /** The request as it travels. */
     public ClientRequest form() {
         return form;
+    }
+
+    /** Its group on a connection that groups share; otherwise empty. */
+    String group() {
+        return group;
+    }
+
+    /** Called before the request is submitted. */
+    void setGroup(String name) {
+        group = name;
     }
 
     long timeoutMillis() {

@@ -54,6 +54,7 @@ final class ServerConnection implements LinkConnection {
     /** The thread's batch while it has frames of this connection; otherwise null. */
     private FrameBatch batch;
 
+    private String selectedGroup = "";
     private boolean isOver;
 
     ServerConnection(ServerDialer dialer, Events events, boolean isSpare) {
@@ -74,6 +75,12 @@ final class ServerConnection implements LinkConnection {
     @Override
     public void send(PendingRequest request) {
         try {
+            if (!request.group().equals(selectedGroup)) {
+                batch().add(ClientRequestFrame.newBuilder()
+                        .setSelectGroup(request.group())
+                        .build());
+                selectedGroup = request.group();
+            }
             request.addTo(batch());
         } catch (RuntimeException | OutOfMemoryError failure) {
             sendFailed(failure);

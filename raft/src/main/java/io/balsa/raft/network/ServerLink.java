@@ -136,7 +136,13 @@ public final class ServerLink implements RaftService {
 
     /** @param form in which the request travels */
     CompletableFuture<ClientResponse> submit(ClientRequest request, ClientRequest form) {
+        return submit("", request, form);
+    }
+
+    /** @param group empty unless groups share this link */
+    CompletableFuture<ClientResponse> submit(String group, ClientRequest request, ClientRequest form) {
         PendingRequest sent = new PendingRequest(lastId.incrementAndGet(), request, form, timeoutMillis(request));
+        sent.setGroup(group);
         if (sent.size() > limits.maxFrameBytes()) {
             return CompletableFuture.completedFuture(new ClientResponse.Invalid("the request has " + sent.size()
                     + " bytes, more than the " + limits.maxFrameBytes() + " that are allowed"));

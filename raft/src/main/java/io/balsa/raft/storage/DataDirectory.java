@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Opens the data directory of a node, and what is in it. The directory is locked until this is closed. The package description lists
@@ -52,7 +53,21 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * @throws DataDirectoryException if it is in use, belongs to another node, is damaged, or can't be written
      */
     public static DataDirectory open(Path directory, String clusterId, NodeId nodeId) {
-        return open(directory, clusterId, nodeId, false);
+        return open(directory, clusterId, nodeId, false, DirectoryLock::forNode);
+    }
+
+    /**
+     * Locks the directories of all groups of a host, until the result is closed.
+     *
+     * @throws DataDirectoryException if they are in use
+     */
+    public static AutoCloseable lockGroups(Path host) {
+        return DirectoryLock.forGroups(host);
+    }
+
+    /** Like {@link #open}, for a directory that the caller has locked with {@link #lockGroups}. It keeps no file open. */
+    public static DataDirectory openOfGroup(Path directory, String clusterId, NodeId nodeId) {
+        return open(directory, clusterId, nodeId, false, DirectoryLock::forGroup);
     }
 
     /**
@@ -60,10 +75,11 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * id.
      */
     public static DataDirectory openByName(Path directory, String clusterId, NodeId name) {
-        return open(directory, clusterId, name, true);
+        return open(directory, clusterId, name, true, DirectoryLock::forNode);
     }
 
-    private static DataDirectory open(Path directory, String clusterId, NodeId nodeId, boolean byName) {
+    private static DataDirectory open(
+            Path directory, String clusterId, NodeId nodeId, boolean byName, Function<Path, DirectoryLock> locking) {
         if (clusterId.isBlank()
                 || !clusterId.equals(clusterId.strip())
                 || clusterId.lines().count() != 1) {
@@ -77,7 +93,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
         }
-        DataDirectory opened = new DataDirectory(directory, DirectoryLock.forNode(directory));
+        DataDirectory opened = new DataDirectory(directory, locking.apply(directory));
         try {
             if (!Files.exists(DirectoryIdentity.fileIn(directory))) {
                 opened.format(clusterId, nodeId);

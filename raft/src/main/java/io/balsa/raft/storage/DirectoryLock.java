@@ -16,10 +16,14 @@ import java.nio.file.Path;
  * <p>The lock is on the file {@code lock}, which names the process. The operating system releases it when the process ends.
  * Because operators sometimes delete such files, an open log also locks the file of its {@link DurableMark}. A node can't
  * start without that file, and a directory can be locked only while that file is not.
+ *
+ * <p>A host locks the directories of all its groups with one file beside them, so that it needs no file descriptor per group.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "lock";
+    private static final String FILE_OF_GROUPS = "groups.lock";
 
+    /** Null for the directory of a group, which the lock of its host covers. */
     private final FileClaim claim;
 
     private DirectoryLock(FileClaim claim) {
@@ -36,6 +40,39 @@ final class DirectoryLock implements AutoCloseable {
         try {
             create(file);
             return lock(directory, FileClaim::exclusive, DirectoryLock::writeProcess, "");
+        } catch (IOException e) {
+            throw DirectoryFailures.notWritable(directory, e);
+        }
+    }
+
+    /** Locks the directories of all groups of a host. The caller has locked the directory of their log. */
+    static DirectoryLock forGroups(Path host) {
+        Path file = host.resolve(FILE_OF_GROUPS);
+        try {
+            create(file);
+            return new DirectoryLock(FileClaim.exclusive(file));
+        } catch (FileClaim.HeldException e) {
+            throw inUse(host, "another process");
+        } catch (IOException e) {
+            throw DirectoryFailures.notWritable(host, e);
+        }
+    }
+
+    /** Checks that no command works on the directory of a group. The lock {@link #forGroups} keeps later ones out. */
+    static DirectoryLock forGroup(Path directory) {
+        Path file = directory.resolve(FILE);
+        try {
+            // Also for commands that may only read the directory.
+            create(file);
+            FileClaim claim = FileClaim.exclusive(file);
+            if (Files.isSymbolicLink(directory)) {
+                // Those who use its real path don't find the lock of the host.
+                return new DirectoryLock(claim);
+            }
+            claim.close();
+            return new DirectoryLock(null);
+        } catch (FileClaim.HeldException e) {
+            throw inUse(directory, "another process, or a command in this one");
         } catch (IOException e) {
             throw DirectoryFailures.notWritable(directory, e);
         }
@@ -95,6 +132,7 @@ final class DirectoryLock implements AutoCloseable {
         boolean isOurs = false;
         try {
             checkLogIsFree(directory, advice);
+            checkHostIsStopped(directory, advice);
             marking.mark(claim);
             isOurs = true;
             return new DirectoryLock(claim);
@@ -102,6 +140,18 @@ final class DirectoryLock implements AutoCloseable {
             if (!isOurs) {
                 claim.close();
             }
+        }
+    }
+
+    private static void checkHostIsStopped(Path directory, String advice) throws IOException {
+        Path absolute = directory.toRealPath();
+        Path file = absolute.resolveSibling(FILE_OF_GROUPS);
+        try {
+            if (GroupLayout.groupOf(String.valueOf(absolute.getFileName())).isPresent() && Files.exists(file)) {
+                FileClaim.shared(file).close();
+            }
+        } catch (FileClaim.HeldException e) {
+            throw inUse(directory, "the host of its group" + advice);
         }
     }
 
@@ -143,6 +193,8 @@ final class DirectoryLock implements AutoCloseable {
     /** Unlocks the directory. Closing twice does nothing. */
     @Override
     public void close() throws IOException {
-        claim.close();
+        if (claim != null) {
+            claim.close();
+        }
     }
 }

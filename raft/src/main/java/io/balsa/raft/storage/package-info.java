@@ -17,7 +17,7 @@
  * <caption>Files and classes</caption>
  * <tr><th>File<th>Content<th>Class
  * <tr><td>{@code node.properties}<td>the owner, the store id, the marks, where the log is, and which keys the files need<td>{@code DirectoryIdentity}
- * <tr><td>{@code lock}<td>the process that uses the directory<td>{@code DirectoryLock}
+ * <tr><td>{@code lock}<td>the process that uses the directory; the groups of a host share {@code ../groups.lock}<td>{@code DirectoryLock}
  * <tr><td>{@code hard-state}<td>term and vote<td>{@link io.balsa.raft.storage.HardStateFormat}
  * <tr><td>{@code promise}<td>the longest election timeout on which the lease of a leader may still rely<td>{@code PromiseFile}
  * <tr><td>{@code state}<td>the store of a state on disk, and its checkpoints<td>{@link io.balsa.raft.storage.StoreDirectory}

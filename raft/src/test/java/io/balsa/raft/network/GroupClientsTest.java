@@ -10,6 +10,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.proto.ClientRequestFrame;
 import io.balsa.raft.proto.ClientResponseFrame;
 import io.balsa.raft.proto.HelloReply.Verdict;
 import io.balsa.raft.storage.KnownPeers;
@@ -85,6 +86,35 @@ class GroupClientsTest {
             assertThat(propose(late)).isInstanceOf(ClientResponse.Applied.class);
             clients.end("orders");
             assertThat(propose(orders)).isInstanceOf(ClientResponse.Unavailable.class);
+        }
+    }
+
+    @Test
+    void aBlockedGroupHoldsUpNoOtherOnASharedConnection() throws Exception {
+        clients.begin("blocked", FakeService.parkingAll());
+        clients.begin("orders", FakeService.echo());
+        ClientRequest command = new ClientRequest.Propose(new byte[] {1});
+        try (NetworkThreads threads = NetworkThreads.create("client", 1);
+                NettyRaftService shared = connect(GroupClients.ALL_GROUPS, threads)) {
+            // More than the limit of a connection.
+            for (int i = 0; i < 150; i++) {
+                var unused = shared.submitTo("blocked", command);
+            }
+
+            assertThat(shared.submitTo("orders", command).get()).isInstanceOf(ClientResponse.Applied.class);
+            assertThat(shared.submitTo("late", command).get())
+                    .isEqualTo(new ClientResponse.Unavailable("node n1 has not started group 'late'"));
+        }
+    }
+
+    @Test
+    void aConnectionToOneGroupCannotSelectAnother() throws Exception {
+        clients.begin("other", FakeService.echo());
+        try (RawConnection connection = new RawConnection(transports.port())) {
+            connection.greet(RawConnection.clientHello("shop").setGroup("orders"));
+            connection.writeFrame(
+                    ClientRequestFrame.newBuilder().setSelectGroup("other").build());
+            connection.awaitClosed();
         }
     }
 

@@ -1,0 +1,92 @@
+package io.balsa.raft.network;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LinkStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Carries the requests that the groups of a host send to their leaders, over one connection per other host. Thread-safe. */
+public final class GroupLinks implements AutoCloseable {
+    private final BiFunction<HostAndPort, String, NettyRaftService> connector;
+    private final Map<String, NettyRaftService> shared = new HashMap<>();
+    private volatile Function<String, BooleanSupplier> sharesConnections = address -> () -> false;
+    private boolean isClosed;
+
+    /** @param connector creates a connection to a group at an address */
+    public GroupLinks(BiFunction<HostAndPort, String, NettyRaftService> connector) {
+        this.connector = connector;
+    }
+
+    /** Shares connections to those peers that accept it. Without this call, and to earlier versions, each group has its own. */
+    public void shareWith(NettyGroupTransports peers) {
+        sharesConnections = peers::sharesConnections;
+    }
+
+    /** A link to one group of a host. Closing it leaves the shared connection open. */
+    public RaftConnection to(String address, String group) {
+        return new Link(address, group);
+    }
+
+    private synchronized NettyRaftService sharedTo(String address) {
+        NettyRaftService service = shared.computeIfAbsent(
+                address, host -> connector.apply(HostAndPort.parse(host), GroupClients.ALL_GROUPS));
+        if (isClosed) {
+            service.close();
+        }
+        return service;
+    }
+
+    @Override
+    public void close() {
+        List<NettyRaftService> all;
+        synchronized (this) {
+            isClosed = true;
+            all = List.copyOf(shared.values());
+        }
+        all.forEach(NettyRaftService::close);
+    }
+
+    /** Chooses per request, since the other host may be upgraded at any time. Neither service connects before its first request. */
+    private final class Link implements RaftConnection {
+        private final String group;
+        private final BooleanSupplier isShared;
+        private final NettyRaftService common;
+        private final NettyRaftService own;
+
+        Link(String address, String group) {
+            this.group = group;
+            this.isShared = sharesConnections.apply(address);
+            this.common = sharedTo(address);
+            this.own = connector.apply(HostAndPort.parse(address), group);
+        }
+
+        @Override
+        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+            return isShared.getAsBoolean() ? common.submitTo(group, request) : own.submit(request);
+        }
+
+        @Override
+        public void takeBack(CompletableFuture<ClientResponse> request) {
+            if (request instanceof PendingRequest pending) {
+                (pending.group().isEmpty() ? own : common).takeBack(request);
+            }
+        }
+
+        @Override
+        public LinkStatus linkStatus() {
+            return (isShared.getAsBoolean() ? common : own).linkStatus();
+        }
+
+        @Override
+        public void close() {
+            own.close();
+        }
+    }
+}

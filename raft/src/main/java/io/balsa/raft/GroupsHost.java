@@ -146,7 +146,9 @@ final class GroupsHost implements AutoCloseable {
                 group -> directoryOf(group).filter(Files::exists).isPresent(),
                 driver.catalog::whyNotFromList);
         bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent));
-        host = parts.keep("groups", new RaftHost(description.id, bootstraps, SystemClock.INSTANCE));
+        host = parts.keep(
+                "groups",
+                new RaftHost(description.id, bootstraps, SystemClock.INSTANCE, options.maxSnapshotBytesPerSecond()));
         data.directory()
                 .ifPresent(directory -> parts.keep(
                         "marks",

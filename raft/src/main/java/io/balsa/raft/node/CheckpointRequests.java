@@ -53,6 +53,10 @@ final class CheckpointRequests {
         }
     }
 
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     long idleNanos(long nowNanos) {
         return waiting.isEmpty() ? Long.MAX_VALUE : retryNanos - nowNanos;
     }

@@ -46,6 +46,7 @@ final class NodeDescription implements Cloneable {
     Executor executor = new CompletableFuture<Void>().defaultExecutor();
     TaskRunner taskRunner = TaskRunner.ownThreads();
     boolean daemon;
+    Optional<SnapshotBudget> snapshotBudget = Optional.empty();
     Optional<Runnable> becomeNewDisk = Optional.empty();
     Function<GroupLogs, Optional<GroupSync>> groupSyncs = unused -> Optional.empty();
 

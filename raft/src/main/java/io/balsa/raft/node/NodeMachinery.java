@@ -95,6 +95,7 @@ final class NodeMachinery {
                         slot,
                         reports,
                         freshSnapshots())));
+        transfer.ifPresent(present -> node.snapshotBudget.ifPresent(present::shareWith));
         applier = tasks.add(slot("apply", TaskKind.APPLY), slot -> newApplier(proposals, slot, driverSlot));
         snapshotWriter.ifPresent(writer -> writer.requests().takeBy(applier::takeSnapshot));
         announcer = new RoleAnnouncer(node.id, node.roleListener, node.executor);

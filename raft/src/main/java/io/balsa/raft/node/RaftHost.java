@@ -50,6 +50,7 @@ public final class RaftHost implements AutoCloseable {
     private final SharedTaskRunner runner;
     private final Runnable flushAll;
     private final ProcessHold hold;
+    private final SnapshotBudget snapshots;
     private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
     /** One for each shared log; usually there is only one. */
     private final Map<GroupLogs, GroupSync> groupSyncs = new ConcurrentHashMap<>();
@@ -61,9 +62,19 @@ public final class RaftHost implements AutoCloseable {
 
     /** @param transports owned and closed by the host */
     public RaftHost(NodeId id, GroupTransports transports, Clock clock) {
+        this(id, transports, clock, Long.MAX_VALUE);
+    }
+
+    /** @param maxSnapshotBytesPerSecond how fast all groups together send snapshots; each also keeps the limit in its own options */
+    public RaftHost(NodeId id, GroupTransports transports, Clock clock, long maxSnapshotBytesPerSecond) {
+        if (maxSnapshotBytesPerSecond < 1) {
+            throw new IllegalArgumentException(
+                    "maxSnapshotBytesPerSecond must be positive, not " + maxSnapshotBytesPerSecond);
+        }
         this.id = Objects.requireNonNull(id, "id");
         this.transports = Objects.requireNonNull(transports, "transports");
         this.clock = Objects.requireNonNull(clock, "clock");
+        this.snapshots = new SnapshotBudget(maxSnapshotBytesPerSecond, clock.nanoTime());
         this.flushAll = transports::flush;
         this.runner = new SharedTaskRunner(id.value(), THREADS, DISK_THREADS);
         this.hold = new ProcessHold(id.value());
@@ -112,6 +123,7 @@ public final class RaftHost implements AutoCloseable {
             described = description.apply(RaftNode.builder(member)
                     .transport(new HostedTransport(transport, runner, flushAll))
                     .clock(clock)
+                    .snapshotBudget(snapshots)
                     .dutyRunner(runner.forOneNode())
                     // The host keeps the process running.
                     .daemon(true)

@@ -592,6 +592,12 @@ public final class RaftNode implements RaftService, AutoCloseable {
             return this;
         }
 
+        /** The limits on sending snapshots that the node shares with other groups. */
+        Builder snapshotBudget(SnapshotBudget value) {
+            description.snapshotBudget = Optional.of(value);
+            return this;
+        }
+
         /** Timeouts and limits. */
         public Builder options(RaftOptions value) {
             description.options = Objects.requireNonNull(value, "options");

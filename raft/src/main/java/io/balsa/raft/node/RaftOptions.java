@@ -19,7 +19,8 @@ import java.util.OptionalLong;
  * @param maxCachedBytes how many bytes of the log's end stay in memory, for followers and for the state machine; also how many committed
  *     bytes may wait for the state machine. Divide this among the groups of a process
  * @param compaction when a snapshot is taken and the log shortened
- * @param maxSnapshotBytesPerSecond how fast a leader sends snapshots, to all followers together
+ * @param maxSnapshotBytesPerSecond how fast a leader sends snapshots, to all followers together. The value of a {@code RaftGroups} builder
+ *     also limits all its groups together
  * @param snapshotTimeout a leader stops sending a snapshot when the follower takes nothing for this time
  * @param electionPriority from 1 to 100: the lower, the longer this node waits for others to campaign first
  * @param maxClockDriftPercent from 0 to 50: how much the speed of two nodes' clocks may differ without harm to lease reads

@@ -9,11 +9,17 @@ final class RateLimit {
 
     private final long bytesPerSecond;
     private long freeNanos;
+    /** Null unless the stream also counts for the limit of a host. */
+    private SnapshotBudget shared;
 
     /** @param nowNanos a reading of the clock that later calls use too */
     RateLimit(long bytesPerSecond, long nowNanos) {
         this.bytesPerSecond = bytesPerSecond;
         this.freeNanos = nowNanos;
+    }
+
+    void shareWith(SnapshotBudget budget) {
+        shared = budget;
     }
 
     /** How long to wait before more bytes may be sent; 0 or less for not at all. */
@@ -27,5 +33,8 @@ final class RateLimit {
         long earliest = nowNanos - NANOS_PER_SECOND / BURSTS_PER_SECOND;
         long from = freeNanos - earliest < 0 ? earliest : freeNanos;
         freeNanos = from + (long) ((double) bytes * NANOS_PER_SECOND / bytesPerSecond);
+        if (shared != null) {
+            freeNanos = nowNanos + Math.max(freeNanos - nowNanos, shared.take(bytes, nowNanos));
+        }
     }
 }

@@ -35,6 +35,7 @@ final class SnapshotSender implements AutoCloseable {
 
     private boolean asking = true;
     private boolean asked;
+    private boolean isHeldBack;
     private long heardNanos;
     private long progressNanos;
 
@@ -76,6 +77,11 @@ final class SnapshotSender implements AutoCloseable {
         return description.metadata().index();
     }
 
+    /** While it is held back, it sends no data, and each response counts as progress. */
+    void setHeldBack(boolean value) {
+        isHeldBack = value;
+    }
+
     /** Takes an answer of the follower. */
     void onResponse(Message.InstallSnapshotResponse response, long nowNanos) {
         if (response.snapshotIndex() != index() || response.nextOffset() > description.sizeBytes()) {
@@ -83,7 +89,7 @@ final class SnapshotSender implements AutoCloseable {
         }
         heardNanos = nowNanos;
         long next = response.nextOffset();
-        if (next > acknowledged) {
+        if (next > acknowledged || isHeldBack) {
             progressNanos = nowNanos;
         }
         // The same offset again means that a later part did not fit. A lower one means that the whole snapshot was
@@ -114,7 +120,8 @@ final class SnapshotSender implements AutoCloseable {
 
     /** How long until it can send a message, if no answer comes. */
     long nanosUntilReady(long nowNanos) {
-        if (!asked || (!asking && sent < description.sizeBytes() && sent - acknowledged < windowBytes())) {
+        if (!asked
+                || (!asking && !isHeldBack && sent < description.sizeBytes() && sent - acknowledged < windowBytes())) {
             return 0;
         }
         return ASK_AGAIN_NANOS - (nowNanos - heardNanos);

@@ -97,6 +97,12 @@ final class SnapshotTransfer implements Task {
     /** The bytes of the chunks that are on their way to followers and to clients. */
     private volatile long outgoingBytes;
 
+    /** Null unless the node shares a host with other groups. */
+    private SnapshotSlot slot;
+
+    /** Transfers that begin when the group has a slot. */
+    private final Map<NodeId, Ready.Send> queued = new TreeMap<>();
+
     /** The peer that got the last part. The next part goes to another peer. */
     private NodeId lastServed;
 
@@ -143,6 +149,12 @@ final class SnapshotTransfer implements Task {
         this.maxWaitingBytes =
                 2L * MAX_PART_BYTES * (checkpoints.isPresent() ? CHECKPOINT_WINDOW_PARTS : SnapshotSender.WINDOW_PARTS);
         this.backups = new SnapshotParts(storage, clock, partBytes, backupBytes, rateLimit, fresh);
+    }
+
+    /** Makes the transfers count for the limits of a host. Called before the task starts. */
+    void shareWith(SnapshotBudget budget) {
+        rateLimit.shareWith(budget);
+        slot = new SnapshotSlot(budget, wakeup);
     }
 
     /** Takes the request of a client that saves a backup. From any thread. */
@@ -218,6 +230,9 @@ final class SnapshotTransfer implements Task {
             take(next);
         }
         checkpoints.ifPresent(requests -> requests.poll(clock.nanoTime(), this::sendCheckpoint));
+        if (slot != null) {
+            updateSlot(clock.nanoTime());
+        }
         work += sendParts() + (paused ? 0 : backups.doWork()) + tellFailures();
         outgoingBytes = backups.inFlightBytes()
                 + senders.values().stream()
@@ -226,12 +241,38 @@ final class SnapshotTransfer implements Task {
         return work;
     }
 
+    private void updateSlot(long now) {
+        if (!queued.isEmpty() && slot.isSilent(now)) {
+            // The core asks again only for followers that respond. Otherwise each of a thousand transfers to a host
+            // that has died would
+            // block a slot for seconds.
+            queued.keySet().forEach(peer -> reports.add(new Input.SnapshotSendEnded(peer)));
+            queued.clear();
+            slot.noteActivity(now);
+        }
+        boolean hasBegun = !senders.isEmpty()
+                || checkpoints.filter(CheckpointRequests::hasWaiting).isPresent();
+        boolean isHeld = slot.update(!queued.isEmpty(), hasBegun, now);
+        if (isHeld && !queued.isEmpty()) {
+            slot.noteActivity(now);
+            List.copyOf(queued.values()).forEach(this::begin);
+        }
+        senders.values().forEach(sender -> sender.setHeldBack(!isHeld));
+    }
+
     private void take(Work work) {
         if (work instanceof Send send) {
-            begin(send.send());
+            if (slot == null) {
+                begin(send.send());
+            } else {
+                drop(send.send().peer());
+                queued.put(send.send().peer(), send.send());
+                slot.noteActivity(clock.nanoTime());
+            }
         } else if (work instanceof End end) {
             end(end.peer());
         } else if (work instanceof EndAll all) {
+            queued.values().removeIf(send -> send.term() < all.belowTerm());
             checkpoints.ifPresent(requests -> requests.cancel(send -> send.term() < all.belowTerm()));
             senders.values().stream()
                     .filter(sender -> sender.send().term() < all.belowTerm())
@@ -249,6 +290,9 @@ final class SnapshotTransfer implements Task {
             SnapshotSender sender = senders.get(answered.response().from());
             if (sender != null) {
                 sender.onResponse(answered.response(), clock.nanoTime());
+                if (slot != null) {
+                    slot.noteActivity(clock.nanoTime());
+                }
             }
         }
     }
@@ -306,6 +350,7 @@ final class SnapshotTransfer implements Task {
     private void drop(NodeId peer) {
         checkpoints.ifPresent(requests -> requests.cancel(send -> send.peer().equals(peer)));
         failures.remove(peer);
+        queued.remove(peer);
         SnapshotSender sender = senders.remove(peer);
         if (sender != null) {
             sender.close();
@@ -430,6 +475,9 @@ final class SnapshotTransfer implements Task {
         if (checkpoints.isPresent()) {
             idle = Math.min(idle, checkpoints.get().idleNanos(now));
         }
+        if (slot != null) {
+            idle = Math.min(idle, slot.idleNanos(now));
+        }
         for (long due : failures.values()) {
             idle = Math.min(idle, due - now);
         }
@@ -441,6 +489,9 @@ final class SnapshotTransfer implements Task {
         checkpoints.ifPresent(requests -> requests.cancel(send -> true));
         senders.values().forEach(SnapshotSender::close);
         senders.clear();
+        if (slot != null) {
+            slot.release();
+        }
         backups.close();
         receiver.close();
     }

@@ -144,6 +144,112 @@ class SnapshotTransferTest {
         assertThat(to.latest()).isEqualTo(from.latest());
     }
 
+    /** Lets other groups take all slots, and returns them. */
+    private List<Signal> occupy(SnapshotBudget budget) {
+        List<Signal> others = new ArrayList<>();
+        for (int i = 0; i < SnapshotBudget.SLOTS; i++) {
+            others.add(new ArrayList<>()::clear);
+            assertThat(budget.tryAcquire(others.get(i))).isTrue();
+        }
+        return others;
+    }
+
+    private SnapshotBudget share(long bytesPerSecond) {
+        SnapshotBudget budget = new SnapshotBudget(bytesPerSecond, nowNanos);
+        sending.shareWith(budget);
+        return budget;
+    }
+
+    @Test
+    void aGroupBeginsToSendWhenItsHostHasASlotAndReleasesItAtTheEnd() {
+        SnapshotBudget budget = share(Long.MAX_VALUE);
+        Signal other = occupy(budget).get(0);
+        beginSending(1);
+        assertThat(parts()).isEmpty();
+
+        budget.release(other);
+        assertThat(budget.tryAcquire(other))
+                .as("the slot goes to the group that has waited")
+                .isFalse();
+        budget.release(other);
+        transferUndisturbed();
+        sending.leadershipEnded(2);
+        parts();
+
+        assertThat(budget.tryAcquire(other)).isTrue();
+    }
+
+    @Test
+    void aSilentFollowerCostsItsGroupTheSlotButNotTheTransfer() {
+        SnapshotBudget budget = share(Long.MAX_VALUE);
+        beginSending(1);
+        transferUntilStored(3);
+        nowNanos += SnapshotSlot.SILENCE_NANOS;
+        parts();
+        parts();
+        nowNanos += SnapshotSlot.SILENCE_NANOS;
+        parts();
+        List<Signal> others = occupy(budget);
+
+        for (long waited = 0; waited < 2 * OPTIONS.snapshotTimeout().toNanos(); waited += STEP_NANOS) {
+            for (Message.InstallSnapshot part : parts()) {
+                assertThat(part.data()).isEmpty();
+                deliver(part).ifPresent(this::answer);
+            }
+        }
+        assertThat(leaderReports.poll()).as("waiting for a slot is no stall").isNull();
+
+        budget.release(others.get(0));
+        transferUndisturbed();
+    }
+
+    @Test
+    void aWaitingGroupKeepsItsPlaceOnlyWhileTheCoreRepeatsItsRequest() {
+        SnapshotBudget budget = share(Long.MAX_VALUE);
+        List<Signal> others = occupy(budget);
+        Signal later = new ArrayList<>()::clear;
+        beginSending(1);
+        parts();
+        assertThat(budget.tryAcquire(later)).isFalse();
+
+        nowNanos += SnapshotSlot.SILENCE_NANOS;
+        parts();
+        assertThat(leaderReports.poll()).isInstanceOf(Input.SnapshotSendEnded.class);
+        budget.release(others.get(0));
+        assertThat(budget.tryAcquire(later)).as("the earlier group comes first").isFalse();
+
+        assertThat(parts()).isEmpty();
+        assertThat(budget.tryAcquire(later)).isTrue();
+    }
+
+    @Test
+    void aLongTransferLetsAWaitingGroupHaveItsTurn() {
+        SnapshotBudget budget = share(Long.MAX_VALUE);
+        Signal other = occupy(budget).get(0);
+        budget.release(other);
+        beginSending(1);
+        transferUntilStored(3);
+
+        while (!budget.tryAcquire(other)) {
+            assertThat(complete).isFalse();
+            parts().forEach(part -> deliver(part).ifPresent(this::answer));
+        }
+        assertThat(complete).isFalse();
+    }
+
+    @Test
+    void whatOtherGroupsSendCountsForTheRateOfTheHost() {
+        SnapshotBudget budget = share(OPTIONS.maxSnapshotBytesPerSecond());
+        long began = nowNanos;
+        budget.take(SIZE / 10, nowNanos);
+        beginSending(1);
+
+        transferUndisturbed();
+
+        assertThat(TimeUnit.NANOSECONDS.toSeconds(nowNanos - began))
+                .isGreaterThanOrEqualTo((SIZE + SIZE / 10) / OPTIONS.maxSnapshotBytesPerSecond());
+    }
+
     @Test
     void aTransferEndsWhenTheLogCannotKeepTheEntriesAfterItsSnapshot() {
         beginSending(1);

@@ -115,7 +115,7 @@ final class GroupsHost implements AutoCloseable {
         NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(GroupLayout::logsOf));
         settings.dataDirectory().ifPresent(path -> parts.keep("lock of the groups", DataDirectory.lockGroups(path)));
         NodeIdentity identity = data.identity(own.toString());
-        NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofNode(description.id.value()));
+        NetworkThreads threads = parts.keep("network threads", NetworkThreads.ofHost(description.id.value()));
         port = GroupPort.open(description, identity, threads, action -> {}, parts);
         transports = parts.keep(
                 "connections",

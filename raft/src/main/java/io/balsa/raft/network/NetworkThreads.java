@@ -89,7 +89,13 @@ public final class NetworkThreads implements AutoCloseable {
 
     /** Like {@link #ofNode(String)}, and says whether {@link #callbacks} may use the thread of the node. */
     public static NetworkThreads ofNode(String node, boolean runsCallbacks) {
-        return new NetworkThreads(node, threads -> Sockets.newLoopOfNode(threads, runsCallbacks));
+        return new NetworkThreads(node, threads -> Sockets.newLoopsOfNode(1, threads, runsCallbacks));
+    }
+
+    /** Starts the threads of a host with many groups: one per two CPUs, like its drivers. Each connection stays on one of them. */
+    public static NetworkThreads ofHost(String host) {
+        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        return new NetworkThreads(host, threads -> Sockets.newLoopsOfNode(count, threads, false));
     }
 
     // Daemons, so that a client that was not closed does not keep the process running. A node has another thread for

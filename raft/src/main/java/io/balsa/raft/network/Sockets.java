@@ -48,19 +48,19 @@ final class Sockets {
     }
 
     /**
-     * Creates the event loop of a node.
+     * Creates the event loops of a node.
      *
-     * @param runsCallbacks whether it is a {@link CallbackLoop}, where Netty allows that, instead of one of Netty's own loops
+     * @param runsCallbacks whether there is a single {@link CallbackLoop}, where Netty allows that, instead of Netty's own loops
      */
     @SuppressWarnings("deprecation")
-    static EventLoopGroup newLoopOfNode(ThreadFactory threads, boolean runsCallbacks) {
+    static EventLoopGroup newLoopsOfNode(int count, ThreadFactory threads, boolean runsCallbacks) {
         checkBuffers();
         try {
             if (Epoll.isAvailable()) {
                 return newLoop(
                         runsCallbacks,
                         () -> CallbackLoop.withEpoll(threads),
-                        () -> new EpollEventLoopGroup(1, threads));
+                        () -> new EpollEventLoopGroup(count, threads));
             }
             if (PlatformDependent.normalizedOs().equals("linux")) {
                 LOG.info(
@@ -70,7 +70,7 @@ final class Sockets {
         } catch (LinkageError absent) {
             LOG.debug("Netty's library for epoll is absent, or of another version than its other jars", absent);
         }
-        return newLoop(runsCallbacks, () -> CallbackLoop.withNio(threads), () -> new NioEventLoopGroup(1, threads));
+        return newLoop(runsCallbacks, () -> CallbackLoop.withNio(threads), () -> new NioEventLoopGroup(count, threads));
     }
 
     /** Netty 4.1 has no loop whose thread can be replaced. */

@@ -9,6 +9,7 @@ import io.balsa.raft.port.Refusal;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -45,6 +46,10 @@ final class GroupTable implements Introductions.Groups {
     /** All groups, whether they have started or not. */
     Collection<NettyGroupTransport> all() {
         return all.values();
+    }
+
+    Optional<NettyGroupTransport> find(String name) {
+        return Optional.ofNullable(all.get(name));
     }
 
     /** The names of the groups that have started. */
@@ -101,6 +106,10 @@ final class GroupTable implements Introductions.Groups {
                 fromAll = new HashSet<>(group.members().removed());
             } else {
                 fromAll.retainAll(group.members().removed());
+            }
+            if (fromAll.isEmpty()) {
+                // The usual case. Each start of a group asks, and must not visit all the others.
+                break;
             }
         }
         return fromAll == null ? Set.of() : fromAll;

@@ -203,9 +203,9 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
 
     /** While the condition holds, sends no message of a started group to a server that announces no command format, and so would misread its log. */
     public void excludeEarlierVersions(String group, BooleanSupplier condition) {
-        groups.all().stream()
-                .filter(each -> each.name().equals(group) || each.name().equals(ONLY_GROUP))
-                .forEach(each -> each.excludeEarlierVersions(condition));
+        groups.find(group)
+                .or(() -> groups.find(ONLY_GROUP))
+                .ifPresent(found -> found.excludeEarlierVersions(condition));
     }
 
     void send(NettyGroupTransport group, Message message) {

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.RaftService;
@@ -58,6 +59,11 @@ final class GroupAssembly<M> {
     /** The members as of the last applied entry. */
     Configuration appliedMembers() {
         return leaders.appliedMembers();
+    }
+
+    /** Lets the group sleep while it is idle. Call this before the node is built. */
+    void sleepWith(HostHeartbeats.Replica heartbeats) {
+        machine.sleepWith(heartbeats);
     }
 
     RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {

@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.LogStorage;
@@ -46,6 +47,7 @@ final class GroupMachine implements HostedMachine {
     private final StateThreads threads;
     private final StateSlot applier;
     private final LeaderListeners listeners;
+    private Optional<HostHeartbeats.Replica> heartbeats = Optional.empty();
     private long warnedNanos = System.nanoTime() - QUIET_NANOS;
 
     /** @param name the member in messages */
@@ -99,6 +101,16 @@ final class GroupMachine implements HostedMachine {
                     seconds,
                     description.id);
         }
+    }
+
+    /** Call this before the node is built. */
+    void sleepWith(HostHeartbeats.Replica ofHost) {
+        heartbeats = Optional.of(ofHost);
+    }
+
+    @Override
+    public Optional<HostHeartbeats.Replica> heartbeats() {
+        return heartbeats;
     }
 
     @Override

@@ -13,9 +13,11 @@ import io.balsa.raft.catalog.CatalogCalls;
 import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
+import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftHost;
@@ -71,6 +73,7 @@ final class GroupsHost implements AutoCloseable {
     private final RaftHost host;
     private final GroupBootstraps bootstraps;
     private final GroupPeers peers;
+    private final HostHeartbeats heartbeats;
 
     private final Optional<Consumer<GroupSetup>> eachGroup;
     private final CatalogDriver driver;
@@ -149,6 +152,8 @@ final class GroupsHost implements AutoCloseable {
         host = parts.keep(
                 "groups",
                 new RaftHost(description.id, bootstraps, SystemClock.INSTANCE, options.maxSnapshotBytesPerSecond()));
+        heartbeats = new HostHeartbeats(transports.memberMessages(), SystemClock.INSTANCE, Incarnation::hostOf);
+        heartbeats.start(host.slot("heartbeats"));
         data.directory()
                 .ifPresent(directory -> parts.keep(
                         "marks",
@@ -174,6 +179,10 @@ final class GroupsHost implements AutoCloseable {
             balance.begin();
             parts.keep("leader balance", port.states().eachSecond(balance::round));
         }
+    }
+
+    long sleeping() {
+        return heartbeats.sleeping();
     }
 
     GroupCatalog catalog() {
@@ -326,6 +335,7 @@ final class GroupsHost implements AutoCloseable {
         String wireName = entry.incarnation().wireName(group);
         GroupAssembly<M> assembly = new GroupAssembly<>(description, id, port, group, replica, own);
         NodeData.Storage storage = files.isPresent() ? openStorage(own, group, id) : new NodeMemory().storage();
+        assembly.sleepWith(heartbeats.replica(wireName));
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(
                 wireName, id, builder -> assembly.describe(describeMembers(builder, group, entry, storage), options)

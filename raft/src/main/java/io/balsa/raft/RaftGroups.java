@@ -45,6 +45,11 @@ public final class RaftGroups implements AutoCloseable {
         return new Builder(nodeId);
     }
 
+    /** How many replicas sleep because their groups are idle. */
+    long sleeping() {
+        return host.sleeping();
+    }
+
     /** The id of this process in all groups. */
     public NodeId id() {
         return host.id();

@@ -48,7 +48,10 @@ final class StateThreads implements AutoCloseable {
 
     /** Runs a quick check once a second, until the result is closed. */
     AutoCloseable eachSecond(Runnable check) {
-        ScheduledFuture<?> checks = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
+        long second = TimeUnit.SECONDS.toNanos(1);
+        // All checks are due together, so that a thousand groups wake the thread once.
+        long first = second - Math.floorMod(System.nanoTime(), second);
+        ScheduledFuture<?> checks = timer.scheduleWithFixedDelay(check, first, second, TimeUnit.NANOSECONDS);
         return () -> checks.cancel(false);
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.storage.StoreDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -188,6 +189,43 @@ class GroupLifeCycleTest {
                         .filter(group -> replica(host, group).isLeader())
                         .count())
                 .containsOnly(3L));
+    }
+
+    @Test
+    @Tag("slow")
+    void aSleepingGroupWakesForEveryStepOfItsLife() {
+        members = new Members("n1", "n2", "n3", "n4");
+        members.addresses.keySet().forEach(this::open);
+        hosts.get("n1").create("a", THREE).join();
+        propose(replica("n1", "a"), "tea=1").join();
+        awaitSleeping(3);
+        assertThat(replica("n2", "a")
+                        .read(ReadConsistency.LEASE, state -> state.words.get("tea"))
+                        .join())
+                .isEqualTo("1");
+        awaitSleeping(3);
+        hosts.get("n2").move("a", "n1", "n4").join();
+        awaitErased("n1", "a");
+        awaitSleeping(3);
+
+        String leader = await().until(() -> replica("n4", "a").leader(), Optional::isPresent)
+                .orElseThrow()
+                .value();
+        hosts.remove(leader).close();
+        propose(replica(leader.equals("n4") ? "n2" : "n4", "a"), "tea=2").join();
+        awaitSleeping(2);
+        open(leader);
+        awaitSleeping(3);
+        assertThat(tea(leader, "a")).isEqualTo("2");
+
+        hosts.get("n1").delete("a").join();
+        hosts.keySet().forEach(host -> awaitErased(host, "a"));
+        awaitSleeping(0);
+    }
+
+    private void awaitSleeping(long replicas) {
+        await().until(() ->
+                hosts.values().stream().mapToLong(RaftGroups::sleeping).sum() == replicas);
     }
 
     @Test

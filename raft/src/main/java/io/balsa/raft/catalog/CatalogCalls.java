@@ -260,6 +260,7 @@ public final class CatalogCalls {
             }
             Name name = catalog.name(call.group);
             name.heard.clear();
+            name.settled = null;
             catalog.ask(name);
             calls.add(call);
             return call.result;

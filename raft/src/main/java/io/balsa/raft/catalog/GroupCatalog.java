@@ -53,6 +53,7 @@ public final class GroupCatalog {
     private final Map<String, Name> names = new ConcurrentSkipListMap<>();
 
     private long ticks;
+    private Set<NodeId> lastPeers = Set.of();
 
     /** All that this host knows of one name. */
     static final class Name {
@@ -70,6 +71,10 @@ public final class GroupCatalog {
         boolean hasLeftovers;
 
         boolean isStopping;
+
+        /** The same object as {@link #known} while no step is due and all peers agree. Ticks skip such a name, so idle groups cost little. */
+        Incarnation settled;
+
         Configuration applied = Configuration.EMPTY;
         CompletableFuture<?> change = CompletableFuture.completedFuture(null);
 
@@ -261,23 +266,48 @@ public final class GroupCatalog {
     }
 
     /** Notes what the replicas have applied, and retries what has not succeeded. */
+    @SuppressWarnings("ReferenceEquality")
     public synchronized void tick() {
         boolean retries = ticks++ % TICKS_PER_RETRY == 0;
         Set<NodeId> peers = retries ? host.peers() : Set.of();
+        boolean hasSamePeers = !retries || peers.equals(lastPeers);
+        lastPeers = retries ? Set.copyOf(peers) : lastPeers;
         for (Name name : List.copyOf(names.values())) {
+            if (name.settled == name.known && hasSamePeers && !(retries && hasOtherMembers(name))) {
+                continue;
+            }
             if (name.saved.replica().isPresent() && name.known.isSameGroup(name.saved.incarnation())) {
                 host.running(name.group).ifPresent(replica -> observe(name, replica));
             }
             if (retries || !name.known.equals(name.saved.incarnation())) {
                 advance(name);
             }
+            boolean isAgreed = retries;
             for (NodeId peer : peers) {
                 CatalogEntry heard = name.heard.get(peer);
                 if (heard == null || !heard.incarnation().equals(name.saved.incarnation())) {
                     send(peer, name, true);
+                    isAgreed = false;
                 }
             }
+            name.settled = isAgreed && hasNoStepDue(name) ? name.known : null;
         }
+    }
+
+    private boolean hasOtherMembers(Name name) {
+        return host.running(name.group)
+                .filter(replica -> !replica.applied().equals(name.applied))
+                .isPresent();
+    }
+
+    private static boolean hasNoStepDue(Name name) {
+        return name.saved.replica().isPresent()
+                && name.work.isDone()
+                && !name.isStopping
+                && !name.hasLeftovers
+                && name.known.phase() == Phase.ACTIVE
+                && name.known.moves().isEmpty()
+                && name.known.equals(name.saved.incarnation());
     }
 
     private void observe(Name name, CatalogHost.Running replica) {
@@ -314,6 +344,7 @@ public final class GroupCatalog {
 
     /** Takes each step that is due. */
     void advance(Name name) {
+        name.settled = null;
         try {
             if (name.work.isDone()) {
                 reconcile(name);

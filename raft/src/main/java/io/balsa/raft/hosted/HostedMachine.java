@@ -8,12 +8,18 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
+import java.util.Optional;
 
 /** A state machine that runs an application's code, which may be slow, block or throw. */
 public interface HostedMachine extends StateMachine {
     /** The threads of the node's tasks, given those that it would have otherwise. */
     default TaskRunner threads(TaskRunner ofNode) {
         return ofNode;
+    }
+
+    /** Lets the node sleep while its group is idle. Empty for a group that has its process for itself. */
+    default Optional<HostHeartbeats.Replica> heartbeats() {
+        return Optional.empty();
     }
 
     /** Whether a read may run on the thread that submits it, which may be that of the network. */

@@ -28,6 +28,9 @@ final class DriverTime {
     private long restsUntilNanos;
     private long movedNanos;
 
+    /** Of the sleep that the next tick covers, the part that is silence of the other servers; -1 without a sleep. */
+    private long silentMillis = -1;
+
     DriverTime(Clock clock, long electionTimeoutMillis) {
         this.clock = clock;
         this.electionTimeoutMillis = electionTimeoutMillis;
@@ -58,6 +61,8 @@ final class DriverTime {
     /** Returns the tick that is due at a reading of the clock, or null if less than a millisecond has passed since the last one. */
     Input.Tick takeTick(long nowNanos) {
         long elapsedMillis = (nowNanos - tickedNanos) / NANOS_PER_MILLI;
+        long sleptMillis = silentMillis >= 0 ? Math.max(0, elapsedMillis - silentMillis) : 0;
+        silentMillis = -1;
         if (elapsedMillis <= 0) {
             return null;
         }
@@ -68,10 +73,16 @@ final class DriverTime {
         long realMillis = elapsedMillis - movedMillis;
         boolean isLate = realMillis - restedMillis > USUAL_DELAY_MILLIS;
         long pausedMillis = movedMillis + (isLate ? realMillis - Math.max(restedMillis, USUAL_DELAY_MILLIS) : 0);
+        pausedMillis = Math.max(pausedMillis, sleptMillis);
         tickedNanos += elapsedMillis * NANOS_PER_MILLI;
         restsUntilNanos = tickedNanos;
         pausedNanos += pausedMillis * NANOS_PER_MILLI;
         return new Input.Tick(elapsedMillis, pausedMillis);
+    }
+
+    /** Makes the next tick a pause, except for the time in which the hosts of the other servers were silent too. See {@link Quiescence}. */
+    void slept(long silentNanos) {
+        silentMillis = silentNanos / NANOS_PER_MILLI;
     }
 
     /** Notes that the driver has nothing to do for a time, unless something arrives. */

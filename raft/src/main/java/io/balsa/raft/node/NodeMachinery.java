@@ -119,7 +119,8 @@ final class NodeMachinery {
                 proposals,
                 node.clock,
                 lease,
-                membership);
+                membership,
+                hosted == null ? Optional.empty() : hosted.heartbeats());
         driver = tasks.add(
                 driverSlot,
                 slot -> new RaftDriver(

@@ -11,6 +11,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.HardStateStorage;
@@ -113,6 +114,9 @@ final class RaftDriver implements Task {
     private final PromiseRecord promise;
     private final DiskWatch disk;
 
+    /** Null for a node that never sleeps. */
+    private final Quiescence quiescence;
+
     private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
     private final MutableLong lastRequestId = new MutableLong(CLOCK_REQUEST);
     private final ProposalBatcher proposals;
@@ -148,7 +152,8 @@ final class RaftDriver implements Task {
             AppendedProposals appendedProposals,
             Clock clock,
             ReadLease lease,
-            MembershipWatch membership) {}
+            MembershipWatch membership,
+            Optional<HostHeartbeats.Replica> heartbeats) {}
 
     /**
      * @param wakeup signals this task
@@ -184,6 +189,9 @@ final class RaftDriver implements Task {
         this.time = new DriverTime(clock, options.electionTimeout().toMillis());
         this.promise = new PromiseRecord(hardStates, options.electionTimeout().toMillis());
         this.disk = new DiskWatch(options.electionTimeout().toNanos() * DISK_TIMEOUTS);
+        this.quiescence = parts.heartbeats()
+                .map(replica -> new Quiescence(self, core, time, replica, options.electionTimeout(), wakeup))
+                .orElse(null);
         this.observed = observe();
         this.proposals =
                 new ProposalBatcher(core, parts.appendedProposals(), new ProposalDelay(GATHERING_NANOS), lastRequestId);
@@ -198,6 +206,9 @@ final class RaftDriver implements Task {
      */
     boolean receive(Message message) {
         boolean ours = message.to().equals(self) && !message.from().equals(self);
+        if (quiescence != null) {
+            quiescence.arrived(message);
+        }
         boolean taken = ours && peers.offer(new Arrived(message, sizeOf(message)));
         if (!taken) {
             droppedMessages.incrementAndGet();
@@ -214,6 +225,9 @@ final class RaftDriver implements Task {
 
     /** Takes a proposal, a linearizable read or an administrator's request. From any thread. */
     void request(Request request) {
+        if (quiescence != null) {
+            quiescence.disturb();
+        }
         clients.offer(request);
         wakeup.signal();
     }
@@ -224,7 +238,7 @@ final class RaftDriver implements Task {
 
     /** The progress of the followers, up to 100 ms old; empty unless this server leads. */
     List<MemberProgress> progress() {
-        return progress;
+        return quiescence == null ? progress : quiescence.withWholeSilence(progress, clock.nanoTime());
     }
 
     /** The bytes of entries and messages in memory. From any thread. */
@@ -248,7 +262,7 @@ final class RaftDriver implements Task {
     @Override
     public int doWork() {
         int work = stepMembership();
-        work += tick();
+        int ticks = tick();
         work += stepReports();
         work += stepPeers();
         if (!core.isInDoubt()) {
@@ -267,7 +281,17 @@ final class RaftDriver implements Task {
             observeChanges();
         }
         settleReceivedSnapshot();
-        return work;
+        if (quiescence == null) {
+            return work + ticks;
+        }
+        // Among many groups a tick or a heartbeat is due at every turn. If they asked for another turn, the thread
+        // would never rest.
+        return work > 0 && work < MAX_EVENTS_PER_TURN && !core.hasReady() && sleeps() ? 0 : work;
+    }
+
+    private boolean sleeps() {
+        return quiescence != null
+                && quiescence.sleeps(lease.takeUsed() || barred || !handedOver.isEmpty() || !reads.isEmpty());
     }
 
     @Override
@@ -281,8 +305,15 @@ final class RaftDriver implements Task {
         return idle;
     }
 
+    @Override
+    public void onClose() {
+        if (quiescence != null) {
+            quiescence.withdraw();
+        }
+    }
+
     private long untilWork() {
-        long millis = Math.min(core.millisUntilTimeout(), TimeUnit.HOURS.toMillis(1));
+        long millis = Math.min(sleeps() ? Long.MAX_VALUE : core.millisUntilTimeout(), TimeUnit.HOURS.toMillis(1));
         if (core.role() != Role.LEADER) {
             return time.restMillis(millis);
         }
@@ -319,12 +350,13 @@ final class RaftDriver implements Task {
         if (time.wasSuspended(now)) {
             core.step(new Input.Suspended());
         }
+        boolean hasSlept = quiescence != null && quiescence.wake();
         Input.Tick tick = time.takeTick(now);
         if (tick == null) {
             return 0;
         }
         core.step(tick);
-        if (tick.pausedMillis() > 0) {
+        if (tick.pausedMillis() > 0 && !hasSlept) {
             pauses.tell(TimeUnit.MILLISECONDS.toNanos(tick.pausedMillis()));
         }
         snapshots.ifPresent(transfer -> transfer.setPaused(isDiskStalled()));
@@ -374,6 +406,9 @@ final class RaftDriver implements Task {
                 droppedMessages.incrementAndGet();
             } else if (event instanceof Arrived arrived) {
                 stepSparingTheDisk(arrived.message());
+                if (quiescence != null) {
+                    quiescence.stepped(arrived.message());
+                }
             } else if (event instanceof Unreachable unreachable) {
                 core.step(new Input.Unreachable(unreachable.peer()));
             }

@@ -150,6 +150,11 @@ public final class RaftHost implements AutoCloseable {
         return sync;
     }
 
+    /** A place for one more quick task on the threads that drive the nodes. It ends with the host. */
+    public TaskSlot slot(String name) {
+        return runner.slot(name);
+    }
+
     /** This host's node in a group. */
     public Optional<RaftNode> node(String group) {
         return Optional.ofNullable(nodes.get(group));

@@ -89,6 +89,10 @@ final class ReadBatcher {
         }
     }
 
+    boolean isEmpty() {
+        return handedOver.isEmpty();
+    }
+
     /** Ends reads whose time is over, since a leader that is cut off gets no confirmation. */
     void endOverdue(long nowNanos) {
         if (handedOver.isEmpty() || nowNanos - sweptNanos < SWEEP_NANOS) {

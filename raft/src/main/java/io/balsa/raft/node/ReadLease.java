@@ -20,6 +20,7 @@ final class ReadLease {
 
     private final Clock clock;
     private volatile Span span;
+    private volatile boolean isUsed;
 
     ReadLease(Clock clock) {
         this.clock = clock;
@@ -47,8 +48,20 @@ final class ReadLease {
         }
     }
 
+    /** Whether a read has asked for the lease since the last call. By the driver only. */
+    boolean takeUsed() {
+        if (!isUsed) {
+            return false;
+        }
+        isUsed = false;
+        return true;
+    }
+
     /** The index that must be applied for a read that began before this call; {@link #NONE} if there is no lease. */
     long readIndex() {
+        if (!isUsed) {
+            isUsed = true;
+        }
         Span known = span;
         // The clock is read after the lease. So it shows a pause in between, or a suspension of the machine.
         return known != null && clock.nanosSince(known.fromNanos) < known.lengthNanos ? known.index : NONE;

@@ -3,6 +3,7 @@ package io.balsa.simulation.planted;
 import io.balsa.raft.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulatedGroups;
+import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
@@ -33,6 +34,7 @@ final class BugSearch {
             case STORES -> SimulatedStores.run(seed, faults);
             case PARTITIONS -> SimulatedPartitions.run(seed);
             case MEMBER_LISTS -> SimulatedMemberLists.run(seed);
+            case IDLE_GROUPS -> SimulatedIdleGroups.run(seed, true);
             case GROUPS -> SimulatedGroups.run(seed);
         };
     }

@@ -38,6 +38,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         STORES,
         PARTITIONS,
         GROUPS,
+        IDLE_GROUPS,
         MEMBER_LISTS
     }
 
@@ -47,6 +48,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("group ")) {
             return Scenario.GROUPS;
+        }
+        if (name.startsWith("sleeping group ")) {
+            return Scenario.IDLE_GROUPS;
         }
         if (name.startsWith("listed group ")) {
             return Scenario.MEMBER_LISTS;

@@ -38,6 +38,7 @@ public final class PlantedBugs {
             "generations",
             "snapshots",
             "stores",
+            "idle-groups",
             "groups",
             "state-machine",
             "locks",

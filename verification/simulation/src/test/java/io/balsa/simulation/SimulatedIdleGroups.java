@@ -1,0 +1,389 @@
+package io.balsa.simulation;
+
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.memory.MemoryHardStateStorage;
+import io.balsa.raft.memory.MemoryLogStorage;
+import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.Transport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Lets the groups of three or five hosts fall asleep, and then takes a leader away, again and again. No client helps: the followers must notice
+ * by themselves, as early as those that never sleep. In some seeds one host is of a version without {@link HostHeartbeats}.
+ */
+public final class SimulatedIdleGroups {
+    private static final List<String> GROUPS = List.of("a", "b", "c");
+    private static final int ROUNDS = 5;
+    private static final long MILLI = 1_000_000;
+    private static final Duration SETTLING = Duration.ofSeconds(20);
+
+    /** The longest election timeout, and the delays of messages and threads. */
+    private static final long NOTICE_NANOS = 2_050 * MILLI;
+
+    private enum Loss {
+        CRASH,
+        /** So quick that the host misses no heartbeat. */
+        RESTART,
+        /** Of the replica alone. */
+        HALT,
+        PARTITION,
+        PAUSE
+    }
+
+    private final World world;
+    private final SplittableRandom random;
+    private final Map<NodeId, Host> hosts = new TreeMap<>();
+    private final Map<String, Long> acknowledged = new HashMap<>();
+    private int lossPercent;
+    private long raftMessageNanos;
+    private long failoverNanos;
+
+    private SimulatedIdleGroups(long seed, boolean sleep) {
+        world = new World(seed, new Trace(0, Optional.empty()));
+        random = world.random("idle groups");
+        boolean isMixed = seed % 4 == 0;
+        IntStream.rangeClosed(1, seed % 3 == 0 ? 5 : 3)
+                .mapToObj(number -> new Host(NodeId.of("n" + number), sleep && !(isMixed && number == 1)))
+                .forEach(host -> hosts.put(host.id, host));
+    }
+
+    /**
+     * Runs a seed. The result's operations are the mean milliseconds of a failover.
+     *
+     * @param sleep false for hosts that never let a group sleep
+     */
+    public static SimulationResult run(long seed, boolean sleep) {
+        SimulatedIdleGroups groups = new SimulatedIdleGroups(seed, sleep);
+        World world = groups.world;
+        try {
+            groups.hosts.values().forEach(Host::start);
+            for (int round = 0; round < ROUNDS; round++) {
+                groups.loseALeader();
+            }
+        } catch (InvariantBroken broken) {
+            // The world has the violation.
+        }
+        return new SimulationResult(
+                seed,
+                world.violation(),
+                world.trace().hash(),
+                world.nowNanos(),
+                world.executed(),
+                groups.acknowledged.values().stream().mapToLong(Long::longValue).sum(),
+                0,
+                groups.failoverNanos / ROUNDS / MILLI,
+                Map.of(),
+                Map.of(),
+                List.of());
+    }
+
+    private void loseALeader() {
+        lossPercent = random.nextInt(30);
+        pass(3_000);
+        lossPercent = 0;
+        settle();
+        String group = GROUPS.get(random.nextInt(GROUPS.size()));
+        Replica old = leader(group, null).orElseThrow();
+        Host host = old.process.host;
+        long lostNanos = world.nowNanos();
+        Loss loss = Loss.values()[random.nextInt(Loss.values().length)];
+        switch (loss) {
+            case CRASH -> host.crash();
+            case RESTART -> {
+                host.crash();
+                host.start();
+            }
+            case HALT -> old.node.close();
+            case PARTITION -> host.isCutOff = true;
+            case PAUSE -> host.pausedUntilNanos = lostNanos + 5_000 * MILLI;
+        }
+        world.run(lostNanos + NOTICE_NANOS, () -> hasNoticed(group, old));
+        if (!hasNoticed(group, old)) {
+            throw world.fail("failover", "group " + group + " has missed the " + loss + " of its leader " + host.id);
+        }
+        world.demand(SETTLING, () -> leader(group, old).isPresent(), "group " + group + " elected no leader");
+        failoverNanos += world.nowNanos() - lostNanos;
+        write(group, old);
+        if (!old.process.isGone()) {
+            read(group, old);
+        }
+        if (loss == Loss.CRASH) {
+            settle();
+        } else if (loss == Loss.HALT) {
+            host.crash();
+        }
+        pass(random.nextInt(5_000));
+        host.isCutOff = false;
+        host.start();
+    }
+
+    /** Waits until all replicas agree on their leaders, and sleep if they can. */
+    private void settle() {
+        pass(5_000);
+        world.demand(
+                SETTLING,
+                () -> GROUPS.stream().allMatch(group -> leader(group, null)
+                        .filter(leader -> replicas(group).allMatch(replica -> replica.follows(leader)))
+                        .isPresent()),
+                "a replica found no leader");
+        if (hosts.values().stream().allMatch(host -> host.sleeps || host.process == null)) {
+            world.demand(
+                    SETTLING,
+                    () -> world.nowNanos() - raftMessageNanos > 500 * MILLI,
+                    "the groups did not fall asleep");
+        }
+        pass(random.nextInt(4_000));
+    }
+
+    private void pass(long millis) {
+        world.runUntil(world.nowNanos() + millis * MILLI);
+    }
+
+    private Stream<Replica> replicas(String group) {
+        return hosts.values().stream()
+                .filter(host -> host.process != null)
+                .map(host -> host.process.replicas.get(group));
+    }
+
+    private Optional<Replica> leader(String group, Replica except) {
+        return replicas(group)
+                .filter(replica -> replica != except && replica.role == Role.LEADER)
+                .findFirst();
+    }
+
+    private boolean hasNoticed(String group, Replica old) {
+        return replicas(group).anyMatch(replica -> replica.process.host != old.process.host && !replica.follows(old));
+    }
+
+    private void write(String group, Replica except) {
+        CompletableFuture<ClientResponse> response =
+                leader(group, except).orElseThrow().node.submit(new ClientRequest.Propose(new byte[1]));
+        world.demand(SETTLING, response::isDone, "a command of group " + group + " got no response");
+        if (response.join() instanceof ClientResponse.Applied applied) {
+            acknowledged.put(group, CounterMachine.number(applied.result()));
+        }
+    }
+
+    private void read(String group, Replica replica) {
+        long known = acknowledged.getOrDefault(group, 0L);
+        ReadConsistency consistency = random.nextBoolean() ? ReadConsistency.LEASE : ReadConsistency.LINEARIZABLE;
+        CompletableFuture<?> unused = replica.node
+                .submit(new ClientRequest.Read(consistency, 0, new byte[0], 10_000))
+                .thenAccept(response -> {
+                    if (response instanceof ClientResponse.Answer read
+                            && CounterMachine.number(read.answer()) < known) {
+                        throw world.fail("stale-read", "a deposed leader of group " + group + " has served a read");
+                    }
+                });
+    }
+
+    private final class Host {
+        final NodeId id;
+        final boolean sleeps;
+        final SimulatedClock clock = new SimulatedClock(world, 1, random.nextLong(1L << 50));
+        final Map<String, MemoryLogStorage> logs = new HashMap<>();
+        final Map<String, MemoryHardStateStorage> votes = new HashMap<>();
+        HostProcess process;
+        boolean isCutOff;
+        long pausedUntilNanos;
+
+        Host(NodeId id, boolean sleeps) {
+            this.id = id;
+            this.sleeps = sleeps;
+        }
+
+        void start() {
+            if (process == null) {
+                process = new HostProcess(this);
+                process.start();
+                others().forEach(other -> {
+                    other.receiver.ifPresent(receiver -> receiver.connected(id));
+                    process.receiver.ifPresent(receiver -> receiver.connected(other.host.id));
+                });
+            }
+        }
+
+        void crash() {
+            process = null;
+            others().forEach(other -> other.receiver.ifPresent(receiver -> receiver.disconnected(id)));
+        }
+
+        private Stream<HostProcess> others() {
+            return hosts.values().stream()
+                    .filter(other -> other != this && other.process != null)
+                    .map(other -> other.process);
+        }
+
+        void carry(NodeId to, Consumer<HostProcess> delivery) {
+            Host target = hosts.get(to);
+            if (!isCutOff && !target.isCutOff && random.nextInt(100) >= lossPercent) {
+                world.at(Math.max(world.nowNanos(), target.pausedUntilNanos) + random.nextLong(5 * MILLI), () -> {
+                    if (target.process != null) {
+                        delivery.accept(target.process);
+                    }
+                });
+            }
+        }
+    }
+
+    private final class HostProcess implements MemberMessages, VirtualDuty.Host {
+        final SimulatedIdleGroups.Host host;
+        final Map<String, Replica> replicas = new TreeMap<>();
+        final HostHeartbeats heartbeats;
+        Optional<MemberMessages.Receiver> receiver = Optional.empty();
+
+        HostProcess(SimulatedIdleGroups.Host host) {
+            this.host = host;
+            this.heartbeats = new HostHeartbeats(this, host.clock, UnaryOperator.identity());
+        }
+
+        void start() {
+            if (host.sleeps) {
+                heartbeats.start(new VirtualDuty(world, this, "heartbeats", random.split()));
+            }
+            GROUPS.forEach(group -> replicas.put(group, new Replica(this, group)));
+            replicas.values().forEach(Replica::begin);
+        }
+
+        @Override
+        public NodeId self() {
+            return host.id;
+        }
+
+        @Override
+        public void receive(String topic, MemberMessages.Receiver ofTopic) {
+            receiver = Optional.of(ofTopic);
+        }
+
+        @Override
+        public void end(String topic) {
+            receiver = Optional.empty();
+        }
+
+        @Override
+        public Set<NodeId> tooOld() {
+            return Set.of();
+        }
+
+        @Override
+        public boolean send(String topic, NodeId to, byte[] bytes) {
+            host.carry(to, there -> there.receiver.ifPresent(ofTopic -> ofTopic.received(host.id, bytes)));
+            return true;
+        }
+
+        @Override
+        public boolean isGone() {
+            return host.process != this;
+        }
+
+        @Override
+        public long pausedUntilNanos() {
+            return host.pausedUntilNanos;
+        }
+
+        @Override
+        public SimulatedClock clock() {
+            return host.clock;
+        }
+
+        @Override
+        public long latencyNanos(String duty, SplittableRandom dutyRandom) {
+            return dutyRandom.nextLong(1_000, MILLI);
+        }
+
+        @Override
+        public void ran(String duty) {
+            replicas.values().forEach(Replica::observe);
+        }
+    }
+
+    private final class Replica extends CounterMachine implements HostedMachine, Transport {
+        final HostProcess process;
+        final String group;
+        RaftNode node;
+        Role role = Role.FOLLOWER;
+        private Optional<NodeId> leader = Optional.empty();
+        private Transport.Receiver receiver;
+
+        Replica(HostProcess process, String group) {
+            this.process = process;
+            this.group = group;
+        }
+
+        void begin() {
+            Host host = process.host;
+            node = RaftNode.builder(host.id)
+                    .voters(hosts.keySet())
+                    .log(host.logs.computeIfAbsent(group, any -> new MemoryLogStorage()))
+                    .hardState(host.votes.computeIfAbsent(group, any -> new MemoryHardStateStorage()))
+                    .transport(this)
+                    .stateMachine(this)
+                    .clock(host.clock)
+                    .options(RaftOptions.builder()
+                            .seed(random.nextLong())
+                            .handoverTimeout(Duration.ZERO)
+                            .build())
+                    .daemon(true)
+                    .dutyRunner(duty -> new VirtualDuty(world, process, duty, random.split()))
+                    .executor(task -> world.after(1, task))
+                    .build();
+            CompletableFuture<?> unused = node.halted().exceptionally(cause -> {
+                throw world.fail("halt", host.id + " of group " + group + " halts: " + cause, cause);
+            });
+            node.start();
+        }
+
+        void observe() {
+            leader = node.leader().map(LeaderHint::id);
+            role = follows(this) ? Role.LEADER : Role.FOLLOWER;
+        }
+
+        boolean follows(Replica other) {
+            return leader.equals(Optional.of(other.node.id()));
+        }
+
+        @Override
+        public Optional<HostHeartbeats.Replica> heartbeats() {
+            return process.host.sleeps ? Optional.of(process.heartbeats.replica(group)) : Optional.empty();
+        }
+
+        @Override
+        public void start(Transport.Receiver started) {
+            receiver = started;
+        }
+
+        @Override
+        public void send(Message message) {
+            raftMessageNanos = world.nowNanos();
+            process.host.carry(
+                    message.to(), there -> there.replicas.get(group).receiver.onMessage(message));
+        }
+
+        @Override
+        public void close() {
+            // A closed node takes no more turns.
+        }
+    }
+}

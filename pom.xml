@@ -51,6 +51,7 @@
     <module>examples</module>
     <module>verification/compatibility</module>
     <module>verification/simulation</module>
+    <module>verification/races</module>
     <module>examples/mistakes</module>
     <module>server</module>
     <module>bench</module>
@@ -113,6 +114,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.4.2</archunit.version>
     <h2.version>2.4.240</h2.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -382,6 +384,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.lincheck</groupId>
+        <artifactId>lincheck</artifactId>
+        <version>${lincheck.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -75,6 +75,22 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- The classes that plant bugs, for the module races. -->
+            <phase>${balsa.test.jar.phase}</phase>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Also where tests are neither compiled nor run: another module names it as a dependency. -->
+              <skip>false</skip>
+              <includes>
+                <include>io/balsa/simulation/planted/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,0 +1,34 @@
+package io.balsa.raft;
+
+import io.balsa.races.RaceTest;
+import io.balsa.races.Threads;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.core.NodeId;
+
+/** A read is handed to the pool while its group closes. */
+class ConcurrentReadsRaceTest extends RaceTest {
+    private static final NodeId SELF = new NodeId("n1");
+
+    @Override
+    protected void scenario(Threads threads) {
+        ConcurrentReads<String> reads = new ConcurrentReads<>(
+                SELF,
+                action -> {
+                    action.accept("state");
+                    return true;
+                },
+                Runnable::run,
+                1);
+        FunctionRead<String, String> read = new FunctionRead<>(state -> state);
+        threads.execute(() -> reads.run(read));
+        threads.execute(reads::close);
+        threads.join();
+
+        Object outcome = read.result()
+                .handle((value, failure) -> failure == null ? value : failure)
+                .join();
+        check(
+                outcome.equals("state") || outcome instanceof NotAppliedException,
+                "A read is served, or fails as not applied.");
+    }
+}

@@ -69,6 +69,8 @@
       <excludes>
         <exclude>docs/internals/DIVERGENCES.md</exclude>
         <exclude>docs/internals/cases.md</exclude>
+        <exclude>docs/internals/code-map.md</exclude>
+        <exclude>docs/internals/mechanisms.md</exclude>
         <exclude>docs/internals/javadoc-overview.html</exclude>
         <exclude>docs/internals/planted-bugs.md</exclude>
         <exclude>docs/internals/releasing.md</exclude>

@@ -46,7 +46,7 @@ public final class FormatVersions {
     /** The format of commands that open their session, or end it with the release of its lock. */
     public static final int WITH_LEASES = 7;
 
-    /** Changes what commands and deadlines do, once the cluster has used it. ARCHITECTURE.md lists the changes. */
+    /** Changes what commands and deadlines do, once the cluster has used it. docs/internals/formats.md lists the changes. */
     public static final int EIGHTH = 8;
 
     /** Once the cluster has used it, it has a generation, and checks the order of commands and the identity of their sessions. */

@@ -5,11 +5,7 @@ import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.RaftGroup;
-import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.assembly.LocalPorts;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -74,28 +70,5 @@ public final class EmbeddedGroup implements ReplicationGroup {
     @Override
     public void close() {
         BalsaGroup.close(members);
-    }
-
-    /** Counts commands, and does nothing else with them. */
-    private static final class Counter implements ReplicatedState {
-        private static final byte[] NOTHING = {};
-
-        private long count;
-
-        @Override
-        public byte[] apply(byte[] command) {
-            count++;
-            return NOTHING;
-        }
-
-        @Override
-        public void writeState(DataOutput output) throws IOException {
-            output.writeLong(count);
-        }
-
-        @Override
-        public void readState(DataInput input) throws IOException {
-            count = input.readLong();
-        }
     }
 }

@@ -108,13 +108,16 @@ final class SofaJRaftProduct extends PeerProduct {
     }
 
     /** The service would make the same executors itself, but never end them. */
-    static Node startNode(PeerId member, NodeOptions options, OpenParts parts) {
+    static RpcServer server(PeerId member, NodeOptions options, OpenParts parts) {
         ExecutorService raftExecutor = executor("raft-rpc-", options.getRaftRpcThreadPoolSize());
         parts.add(raftExecutor::shutdownNow);
         ExecutorService clientExecutor = executor("cli-rpc-", options.getCliRpcThreadPoolSize());
         parts.add(clientExecutor::shutdownNow);
-        RpcServer server = RaftRpcServerFactory.createRaftRpcServer(member.getEndpoint(), raftExecutor, clientExecutor);
-        RaftGroupService service = new RaftGroupService("bench", member, options, server);
+        return RaftRpcServerFactory.createRaftRpcServer(member.getEndpoint(), raftExecutor, clientExecutor);
+    }
+
+    static Node startNode(PeerId member, NodeOptions options, OpenParts parts) {
+        RaftGroupService service = new RaftGroupService("bench", member, options, server(member, options, parts));
         parts.add(() -> {
             service.shutdown();
             service.join();
@@ -127,7 +130,7 @@ final class SofaJRaftProduct extends PeerProduct {
     }
 
     /** Counts commands and says who became leader. */
-    private static final class Counter extends StateMachineAdapter {
+    static final class Counter extends StateMachineAdapter {
 
         private final PeerId member;
         private final CompletableFuture<PeerId> elected;

@@ -107,7 +107,9 @@ public final class AsUsers implements Callable<Integer> {
         products.addAll(only.isPresent() ? Work.OPTIONAL : List.of());
         products.removeIf(product -> product.equals(Work.BEFORE) && before.isEmpty());
         Pattern wanted = only.orElse(Pattern.compile(""));
-        List<Trials.Trial> trials = Trials.select(products, wanted);
+        List<Trials.Trial> trials = Trials.select(products, wanted).stream()
+                .filter(trial -> only.isPresent() || !trial.setup().isOptional())
+                .toList();
         Compare.check(spec, jars, trials, wanted);
         List<String> measured =
                 trials.stream().map(Trials.Trial::product).distinct().toList();

@@ -4,12 +4,14 @@ import io.balsa.bench.Latencies;
 import io.balsa.bench.Products;
 import io.balsa.bench.ScratchDirectory;
 import io.balsa.bench.Window;
+import io.balsa.bench.balsa.BalsaShards;
 import io.balsa.bench.balsa.BalsaStores;
 import io.balsa.bench.balsa.EmbeddedGroup;
 import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.bench.keyvalue.ValueWriter;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.peer.PeerStores;
+import io.balsa.bench.peer.SofaJRaftShards;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
@@ -77,6 +79,8 @@ final class Deployment {
             Path directory = scratch.path().toAbsolutePath();
             if (setup == Work.Setup.GROUP_OF_STORES) {
                 deployment.putInto(deployment.keep(startStores(product, 3, directory)));
+            } else if (setup.shards() > 0) {
+                deployment.startShards(setup.shards(), product, directory);
             } else if (setup.isGroup()) {
                 deployment.startGroup(setup, product, directory);
             } else {
@@ -104,6 +108,12 @@ final class Deployment {
                 });
         byte[] command = product.endsWith(Work.LARGE) ? LARGE_CONTENT : CONTENT;
         replicate = completion -> group.submit(command, completion);
+    }
+
+    private void startShards(int groups, String product, Path directory) throws Exception {
+        ReplicationGroup shards = keep(
+                Work.isBalsa(product) ? BalsaShards.start(groups, directory) : SofaJRaftShards.start(groups, directory));
+        replicate = completion -> shards.submit(CONTENT, completion);
     }
 
     /** Returns when the group has a leader. */
@@ -198,7 +208,7 @@ final class Deployment {
     /** Does what must precede the work, and returns its asynchronous operation. */
     Window.Operation prepare(Work work) throws TimeoutException {
         return switch (work) {
-            case REPLICATE_DURABLY, REPLICATE_IN_MEMORY, REPLICATE_STORE -> replicate;
+            case REPLICATE_DURABLY, REPLICATE_IN_MEMORY, REPLICATE_STORE, ONE_GROUP, SOME_GROUPS, MANY_GROUPS -> replicate;
             case PUT, SECURED, SESSIONS -> put(KEYS);
             case LOCK -> completion -> client.lock("lock-" + next(LOCKS), completion);
             case LEASE, EMBEDDED_LEASE, HANDOVER -> locks == null ? prepare(Work.LOCK) : this::lease;

@@ -27,7 +27,10 @@ enum Work {
             Work.BARE,
             Work.BARE_LARGE),
     REPLICATE_IN_MEMORY("replicate, in memory", Setup.GROUP_IN_MEMORY, List.of(1, 16, 256), Work.JGROUPS, Work.QUICK),
-    REPLICATE_STORE("replicate, RocksDB", Setup.GROUP_OF_STORES, List.of(1, 16, 256), Work.SOFA_JRAFT, Work.RATIS);
+    REPLICATE_STORE("replicate, RocksDB", Setup.GROUP_OF_STORES, List.of(1, 16, 256), Work.SOFA_JRAFT, Work.RATIS),
+    ONE_GROUP("1 busy group", Setup.HOSTS_OF_1, List.of(256, 4096), Work.SOFA_JRAFT),
+    SOME_GROUPS("16 busy groups", Setup.HOSTS_OF_16, List.of(256, 4096), Work.SOFA_JRAFT),
+    MANY_GROUPS("256 busy groups", Setup.HOSTS_OF_256, List.of(256, 4096), Work.SOFA_JRAFT);
 
     static final String BALSA = "balsa";
     /** Balsa with the classes of an earlier jar. */
@@ -64,7 +67,7 @@ enum Work {
     static final List<String> OPTIONAL =
             List.of(THREE_REDIS, QUICK, ENCRYPTED, LARGE, BARE, BARE_LARGE, SOFA_JRAFT, RATIS);
 
-    /** The load of the warm-up, and the highest at which other products are measured. */
+    /** The load of the warm-up, and the highest at which other products with one group are measured. */
     static final int USUAL_IN_FLIGHT = 256;
 
     /** What a trial starts. All works of one setup share a JVM and its servers. */
@@ -74,11 +77,29 @@ enum Work {
         EMBEDDED_NODES,
         GROUP_ON_DISK,
         GROUP_IN_MEMORY,
-        GROUP_OF_STORES;
+        GROUP_OF_STORES,
+        HOSTS_OF_1,
+        HOSTS_OF_16,
+        HOSTS_OF_256;
+
+        /** How many groups share three hosts; 0 in the other setups. */
+        int shards() {
+            return switch (this) {
+                case HOSTS_OF_1 -> 1;
+                case HOSTS_OF_16 -> 16;
+                case HOSTS_OF_256 -> 256;
+                default -> 0;
+            };
+        }
+
+        /** Whether it is measured only if {@code --only} matches it, since its peers are. */
+        boolean isOptional() {
+            return this == GROUP_OF_STORES || shards() > 0;
+        }
 
         /** Whether it replicates the state of an application, instead of serving locks and keys. */
         boolean isGroup() {
-            return this == GROUP_ON_DISK || this == GROUP_IN_MEMORY || this == GROUP_OF_STORES;
+            return this == GROUP_ON_DISK || this == GROUP_IN_MEMORY || isOptional();
         }
     }
 
@@ -110,7 +131,8 @@ enum Work {
     /** Empty if the product does not do this work. */
     List<Case> casesOf(String product) {
         return loads.stream()
-                .filter(inFlight -> isBalsa(product) || (peers.contains(product) && inFlight <= USUAL_IN_FLIGHT))
+                .filter(inFlight -> isBalsa(product)
+                        || (peers.contains(product) && (inFlight <= USUAL_IN_FLIGHT || setup.shards() > 0)))
                 .map(inFlight -> new Case(this, inFlight))
                 .toList();
     }

@@ -79,6 +79,19 @@ class DiskStateTest extends GroupFixture {
         assertThat(wordsOf(startIn(directory))).containsExactly("tea", "milk");
     }
 
+    @Test
+    void filesThatWereCopiedIntoANewStoreFailTheStartAndAreKept() throws Exception {
+        Path copied = storeIn(data).resolveSibling("existing.db");
+        Files.createDirectories(copied.getParent());
+        Files.writeString(copied, "rows");
+        assertThatThrownBy(() -> startIn(data))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("propose their data as commands");
+
+        Files.move(copied, data.resolve("existing.db"));
+        add(startIn(data), "tea");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "other, tea, belongs to another group",
@@ -112,8 +125,8 @@ class DiskStateTest extends GroupFixture {
         get(first.changeMembers(new MembershipChange.AddLearner(second.id(), members.addresses.get("n2"))));
         add(first, "milk");
         assertThat(wordsOf(second)).containsExactly("tea", large, "milk");
-        await(() -> data.resolve("n1/state").toFile().list().length == 1);
-        assertThat(data.resolve("n2/state").toFile().list()).containsExactly("store");
+        await(() -> data.resolve("n1/state").toFile().list().length == 2);
+        assertThat(data.resolve("n2/state").toFile().list()).containsExactlyInAnyOrder("store", "began-empty");
 
         second.close();
         try (RaftGroup<WordStore> again = start(joining)) {

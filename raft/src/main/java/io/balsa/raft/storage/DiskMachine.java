@@ -128,6 +128,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         try {
             formerGroup = FormerLog.storeOwner(markers);
             openStore();
+            if (position.index() == 0 && formerGroup.isEmpty() && !directory.beganEmpty()) {
+                throw new StorageException("the store in " + directory.store()
+                        + " has files but no position, so its data is not in the log, and other members would never get it."
+                        + " Move the files away, and propose their data as commands");
+            }
             isConcurrent = store.isConcurrent();
             if (formerGroup.isPresent()
                     && position.index() < marked.orElseThrow().index()) {

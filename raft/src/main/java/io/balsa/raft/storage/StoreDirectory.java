@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * <table>
  * <caption>Its content</caption>
  * <tr><td>{@code store}<td>the application's store
+ * <tr><td>{@code began-empty}<td>an empty file, which shows that the store was empty when it was first opened
  * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being sent
  * <tr><td>{@code incoming-<id>}<td>the received part of a checkpoint
  * <tr><td>{@code received-<index>}<td>a complete and durable one. It stays until it is installed, or the store is durable beyond it
@@ -31,6 +32,7 @@ public final class StoreDirectory {
     private static final String INCOMING = "incoming-";
     private static final String RECEIVED = "received-";
     private static final String REPLACED = "replaced";
+    private static final String BEGAN_EMPTY = "began-empty";
 
     private final Path root;
     private final Syncer syncer;
@@ -59,6 +61,9 @@ public final class StoreDirectory {
             install(snapshotIndex);
         }
         PrivateFiles.createDirectories(store());
+        if (!beganEmpty() && SnapshotFiles.list(store(), "*").isEmpty()) {
+            Files.createFile(root.resolve(BEGAN_EMPTY));
+        }
         syncer.forceDirectory(root);
         for (Path left : SnapshotFiles.list(root, "{" + CHECKPOINT + "*," + RECEIVED + "*," + REPLACED + "}")) {
             delete(left);
@@ -69,6 +74,10 @@ public final class StoreDirectory {
                 delete(part);
             }
         }
+    }
+
+    boolean beganEmpty() {
+        return Files.exists(root.resolve(BEGAN_EMPTY));
     }
 
     Path newCheckpoint() {

@@ -190,6 +190,7 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         private final Set<NodeId> missing = ConcurrentHashMap.newKeySet();
         private final Set<NodeId> withheld = ConcurrentHashMap.newKeySet();
         private final Map<NodeId, String> objections = new ConcurrentHashMap<>();
+        private final Map<NodeId, String> logged = new ConcurrentHashMap<>();
         private volatile Receiver node;
         private volatile boolean isClosed;
 
@@ -233,7 +234,9 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         }
 
         void objected(NodeId peer, String why) {
-            if (missing.contains(peer) && !why.equals(objections.put(peer, why))) {
+            // A host also objects for a moment while it starts the group itself.
+            boolean persists = missing.contains(peer) && why.equals(objections.put(peer, why));
+            if (persists && !why.equals(logged.put(peer, why))) {
                 LOG.warn("group '{}' can't bootstrap with node {}: {}", group, peer, why);
             }
         }

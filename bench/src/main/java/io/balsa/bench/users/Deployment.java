@@ -112,7 +112,9 @@ final class Deployment {
 
     private void startShards(int groups, String product, Path directory) throws Exception {
         ReplicationGroup shards = keep(
-                Work.isBalsa(product) ? BalsaShards.start(groups, directory) : SofaJRaftShards.start(groups, directory));
+                Work.isBalsa(product)
+                        ? BalsaShards.start(groups, directory)
+                        : SofaJRaftShards.start(groups, directory));
         replicate = completion -> shards.submit(CONTENT, completion);
     }
 
@@ -208,7 +210,8 @@ final class Deployment {
     /** Does what must precede the work, and returns its asynchronous operation. */
     Window.Operation prepare(Work work) throws TimeoutException {
         return switch (work) {
-            case REPLICATE_DURABLY, REPLICATE_IN_MEMORY, REPLICATE_STORE, ONE_GROUP, SOME_GROUPS, MANY_GROUPS -> replicate;
+            case REPLICATE_DURABLY, REPLICATE_IN_MEMORY, REPLICATE_STORE, ONE_GROUP, SOME_GROUPS, MANY_GROUPS ->
+                replicate;
             case PUT, SECURED, SESSIONS -> put(KEYS);
             case LOCK -> completion -> client.lock("lock-" + next(LOCKS), completion);
             case LEASE, EMBEDDED_LEASE, HANDOVER -> locks == null ? prepare(Work.LOCK) : this::lease;

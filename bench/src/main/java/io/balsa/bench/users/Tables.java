@@ -130,7 +130,8 @@ record Tables(Figures figures, List<String> products) {
 
     private static List<String> yardsticksOf(String product) {
         return switch (product) {
-            case Work.BALSA -> List.of(Work.BEFORE, Work.REDIS, Work.THREE_REDIS, Work.ETCD, Work.JGROUPS, Work.SOFA_JRAFT, Work.BARE);
+            case Work.BALSA ->
+                List.of(Work.BEFORE, Work.REDIS, Work.THREE_REDIS, Work.ETCD, Work.JGROUPS, Work.SOFA_JRAFT, Work.BARE);
             case Work.BEFORE -> List.of(Work.REDIS, Work.JGROUPS);
             case Work.QUICK, Work.ENCRYPTED, Work.LARGE -> List.of(Work.BALSA);
             case Work.BARE_LARGE -> List.of(Work.BARE);

@@ -43,7 +43,8 @@ record Trials(Timing timing, Map<String, Path> jars, List<String> flags, boolean
                         case SERVERS -> Work.isBalsa(trial.product()) ? 3 : 1;
                         case SECURED_SERVERS -> 1.5;
                         case EMBEDDED_NODES -> Work.isBalsa(trial.product()) ? 2 : 1;
-                        case GROUP_ON_DISK, GROUP_IN_MEMORY, GROUP_OF_STORES, HOSTS_OF_1, HOSTS_OF_16, HOSTS_OF_256 -> 1;
+                        case GROUP_ON_DISK, GROUP_IN_MEMORY, GROUP_OF_STORES, HOSTS_OF_1, HOSTS_OF_16, HOSTS_OF_256 ->
+                            1;
                     };
             return (int) Math.ceil(factor * warmUp);
         }

@@ -287,6 +287,18 @@ class GroupLifeCycleTest {
 
     @Test
     @Tag("slow")
+    void aHostThatWaitsToBootstrapAnExistingGroupCanStillJoin() {
+        THREE.forEach(host -> open(host).start("a", Words::new));
+        propose(replica("n1", "a"), "tea=1").join();
+        members.addresses.putAll(new Members("n4").addresses);
+        open("n4").start("a", Words::new);
+
+        hosts.get("n4").join("a").join();
+        assertThat(tea("n4", "a")).isEqualTo("1");
+    }
+
+    @Test
+    @Tag("slow")
     void aDeletionDoesNotWaitForCommandsThatCannotCommit() {
         open("n1", builder -> builder.requestTimeout(Duration.ofDays(1)).eachGroup(group -> group.state(Words::new)));
         open("n2");

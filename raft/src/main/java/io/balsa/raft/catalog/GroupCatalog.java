@@ -7,6 +7,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StorageException;
 import java.util.Collection;
@@ -219,6 +220,7 @@ public final class GroupCatalog {
         return known.equals(Incarnation.NONE)
                 || (known.isListed()
                         && known.isLive()
+                        && !known.members().isLearner(self)
                         && !known.members().removed().contains(self));
     }
 
@@ -421,11 +423,21 @@ public final class GroupCatalog {
 
     private boolean isObsolete(Name name) {
         Incarnation known = name.known;
-        if (isDeleted(name) || !known.isSameGroup(name.saved.incarnation())) {
+        if (isDeleted(name) || !known.isSameGroup(name.saved.incarnation()) || waitsInVain(name)) {
             return true;
         }
         return known.members().removed().contains(name.saved.replica().orElseThrow())
                 && (isAutomatic || !known.isListed() || known.memberOn(self).isPresent());
+    }
+
+    /** Whether an empty replica waits to bootstrap a group that has added it as a learner. Only one that joins can catch up. */
+    private boolean waitsInVain(Name name) {
+        return name.saved.usesMemberList()
+                && name.known.members().isLearner(self)
+                && host.running(name.group)
+                        .flatMap(replica -> replica.node().status().exclusion())
+                        .filter(why -> why.reason() == Exclusion.Reason.WAITING)
+                        .isPresent();
     }
 
     private void assign(Name name) {

@@ -43,7 +43,9 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
     private static final int MAX_CLAIMS = (MemberMessages.MAX_BYTES - HEADER_BYTES) / Long.BYTES;
 
     private static final int HEARTBEATS_PER_TIMEOUT = 10;
-    private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Followers may have a shorter election timeout than the leaders on this host. */
+    private static final long MAX_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A longer delay of a heartbeat is a pause of this host, which says nothing about the others. */
     private static final long USUAL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);

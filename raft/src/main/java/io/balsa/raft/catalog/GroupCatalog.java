@@ -302,8 +302,9 @@ public final class GroupCatalog {
                 .isPresent();
     }
 
-    private static boolean hasNoStepDue(Name name) {
+    private boolean hasNoStepDue(Name name) {
         return name.saved.replica().isPresent()
+                && !name.known.members().isLearner(self)
                 && name.work.isDone()
                 && !name.isStopping
                 && !name.hasLeftovers

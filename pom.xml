@@ -547,6 +547,7 @@
               <include>io/balsa/statemachine/transaction/**/*.java</include>
             </sourceFileIncludes>
             <sourceFileExcludes>
+              <exclude>io/balsa/lock/partition/*.java</exclude>
               <exclude>io/balsa/raft/CutTransport.java</exclude>
               <exclude>io/balsa/raft/LocalNodes.java</exclude>
               <exclude>io/balsa/raft/LocalGroup.java</exclude>

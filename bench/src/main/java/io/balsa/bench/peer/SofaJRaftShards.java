@@ -58,11 +58,15 @@ public final class SofaJRaftShards {
 
     private PeerGroup.Replicator startAll(Path directory) throws Exception {
         if (groups > 16) {
-            // Each of the 768 logs would reserve 70 MB of disk.
+            // Each of the 768 logs would preallocate its WAL, and Bloom filters of an eighth of its write buffers: over
+            // 24 GB in all.
             RocksDB.loadLibrary();
             StorageOptionsFactory.registerRocksDBOptions(
                     RocksDBLogStorage.class,
                     StorageOptionsFactory.getDefaultRocksDBOptions().setAllowFAllocate(false));
+            StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
+                    RocksDBLogStorage.class,
+                    StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions().setWriteBufferSize(4 << 20));
         }
         for (PeerId host : members.getPeers()) {
             RpcServer server = SofaJRaftProduct.server(host, new NodeOptions(), parts);

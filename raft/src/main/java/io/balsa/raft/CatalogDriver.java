@@ -142,7 +142,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     public void send(NodeId to, byte[] message) {
         if (message.length > MemberMessages.MAX_BYTES) {
             // An exception would keep the catalog from its other groups.
-            failed("*", new IllegalStateException("a group remembers too many former replicas; create it anew"));
+            failed("*", new IllegalStateException("a group remembers too many former replicas; recreate it"));
         } else {
             transports.memberMessages().send(TOPIC, to, message);
         }

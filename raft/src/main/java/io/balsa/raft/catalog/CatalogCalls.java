@@ -230,7 +230,7 @@ public final class CatalogCalls {
                 }
                 Long index = name.learners.get(move.joining());
                 if (index != null && name.reports != reports) {
-                    // Any report counts as progress, since the index stands still while a snapshot is sent.
+                    // Any report counts as progress, since the index does not advance while a snapshot is sent.
                     ticksLeft = timeoutTicks;
                     if (index > copied) {
                         copied = index;

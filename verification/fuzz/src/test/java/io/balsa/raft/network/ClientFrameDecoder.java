@@ -110,7 +110,8 @@ public final class ClientFrameDecoder implements Decoder {
         MessageFiller.takenForEachCase(
                         ClientRequestFrame.getDefaultInstance(),
                         "request",
-                        List.of("keep_alive"),
+                        // The connection itself handles these, so they never become requests.
+                        List.of("keep_alive", "select_group"),
                         List.of(),
                         ClientFrameDecoder::isRequest)
                 .forEach(bytes -> seeds.add(direction(0, bytes)));

@@ -66,7 +66,6 @@
 
     <netty.version>4.2.22.Final</netty.version>
     <agrona.version>2.6.1</agrona.version>
-    <jctools.version>4.0.7</jctools.version>
     <zstd-jni.version>1.6.0-2</zstd-jni.version>
     <lz4-java.version>1.16.0</lz4-java.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
@@ -235,11 +234,6 @@
         <groupId>org.agrona</groupId>
         <artifactId>agrona</artifactId>
         <version>${agrona.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jctools</groupId>
-        <artifactId>jctools-core</artifactId>
-        <version>${jctools.version}</version>
       </dependency>
       <dependency>
         <groupId>io.github.resilience4j</groupId>

@@ -42,11 +42,6 @@
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>
-    <!-- Its queues that need no access to the JDK's internals, as those of Agrona do. -->
-    <dependency>
-      <groupId>org.jctools</groupId>
-      <artifactId>jctools-core</artifactId>
-    </dependency>
     <!-- Of the log kind chronicle: applications that choose it declare it too. -->
     <dependency>
       <groupId>net.openhft</groupId>

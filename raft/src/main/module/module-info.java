@@ -8,7 +8,6 @@ module io.balsa.raft {
     requires java.naming;
     requires jdk.unsupported;
     requires org.agrona;
-    requires org.jctools.core;
     requires org.slf4j;
     // Of TLS. A module that uses TlsOptions requires it too.
     requires static io.netty.handler;

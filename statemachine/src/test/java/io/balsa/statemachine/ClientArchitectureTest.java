@@ -35,8 +35,7 @@ class ClientArchitectureTest {
                     "io.balsa.raft.assembly..",
                     "io.balsa.statemachine.node..",
                     "net.openhft..",
-                    "org.agrona..",
-                    "org.jctools.."));
+                    "org.agrona.."));
 
     @ArchTest
     static final ArchRule FEATURES_KNOW_ONLY_THE_ENGINE = noClasses()

@@ -23,13 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableLong;
-import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 
 /**
  * Runs the Raft core, which no other class calls. It turns time, messages and requests into inputs of the core, and carries out the
@@ -72,8 +73,6 @@ final class RaftDriver implements Task {
 
     private static final long CLOCK_REQUEST = 0;
 
-    /** How many waiting requests the queue has room for before it allocates more. */
-    private static final int CLIENTS_CHUNK = 1024;
 
     private static final ClientResponse TOO_MUCH_UNCOMMITTED =
             new ClientResponse.Busy("too many bytes wait for a majority of the servers (maxUncommittedBytes)");
@@ -103,7 +102,7 @@ final class RaftDriver implements Task {
 
     private final Mailbox<PeerEvent> peers;
     /** Bounded by {@link RequestTable}. */
-    private final MpscUnboundedAtomicArrayQueue<Request> clients = new MpscUnboundedAtomicArrayQueue<>(CLIENTS_CHUNK);
+    private final Queue<Request> clients = new ConcurrentLinkedQueue<>();
 
     private final Signal wakeup;
 
@@ -431,7 +430,7 @@ final class RaftDriver implements Task {
         int work = 0;
         long now = clock.nanoTime();
         Request request;
-        while (work < MAX_EVENTS_PER_TURN && (request = clients.relaxedPoll()) != null) {
+        while (work < MAX_EVENTS_PER_TURN && (request = clients.poll()) != null) {
             work += request.count();
             if (request instanceof ReadRequest read) {
                 reads.add(read);

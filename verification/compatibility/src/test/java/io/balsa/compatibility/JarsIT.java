@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The jars that an application gets with {@code balsa-lock}. */
 class JarsIT {
-    private static final int MAX_JARS = 12;
-    private static final long MAX_BYTES = 10_200_000;
+    private static final int MAX_JARS = 11;
+    private static final long MAX_BYTES = 9_700_000;
 
     /** Only their own module uses them. */
     private static final Set<String> INTERNAL_PACKAGES = Set.of(

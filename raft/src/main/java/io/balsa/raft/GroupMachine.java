@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -111,6 +112,11 @@ final class GroupMachine implements HostedMachine {
     @Override
     public Optional<HostHeartbeats.Replica> heartbeats() {
         return heartbeats;
+    }
+
+    @Override
+    public Executor hardStateThreads() {
+        return heartbeats.isPresent() ? threads.pool() : Runnable::run;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** A state machine that runs an application's code, which may be slow, block or throw. */
 public interface HostedMachine extends StateMachine {
@@ -20,6 +21,11 @@ public interface HostedMachine extends StateMachine {
     /** Lets the node sleep while its group is idle. Empty for a group that has its process for itself. */
     default Optional<HostHeartbeats.Replica> heartbeats() {
         return Optional.empty();
+    }
+
+    /** Saves the node's term and vote. By default the driver does, which suits a node that shares no thread with others. */
+    default Executor hardStateThreads() {
+        return Runnable::run;
     }
 
     /** Whether a read may run on the thread that submits it, which may be that of the network. */

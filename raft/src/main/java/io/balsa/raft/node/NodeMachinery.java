@@ -110,6 +110,7 @@ final class NodeMachinery {
                 node.id,
                 newCore(),
                 node.hardStates,
+                hosted == null ? Runnable::run : hosted.hardStateThreads(),
                 node.transport,
                 logWriter,
                 applier,

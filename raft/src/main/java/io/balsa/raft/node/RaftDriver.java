@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -73,7 +74,6 @@ final class RaftDriver implements Task {
 
     private static final long CLOCK_REQUEST = 0;
 
-
     private static final ClientResponse TOO_MUCH_UNCOMMITTED =
             new ClientResponse.Busy("too many bytes wait for a majority of the servers (maxUncommittedBytes)");
     private static final ClientResponse LEADERSHIP_MOVES =
@@ -86,7 +86,7 @@ final class RaftDriver implements Task {
 
     private final NodeId self;
     private final RaftCore core;
-    private final HardStateStorage hardStates;
+    private final HardStateWriter hardStates;
     private final Transport transport;
     private final LogWriter logWriter;
     private final Applier applier;
@@ -120,6 +120,9 @@ final class RaftDriver implements Task {
     private final MutableLong lastRequestId = new MutableLong(CLOCK_REQUEST);
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
+    /** Waits for its term and vote to be saved; null if none does. The core gets no input meanwhile, as in any pause. */
+    private Ready suspended;
+
     private long clockEntryNanos;
     private long steppedPersisted;
     private long steppedApplied;
@@ -142,6 +145,7 @@ final class RaftDriver implements Task {
             NodeId self,
             RaftCore core,
             HardStateStorage hardStates,
+            Executor hardStateThreads,
             Transport transport,
             LogWriter logWriter,
             Applier applier,
@@ -168,7 +172,7 @@ final class RaftDriver implements Task {
             Consumer<Ready.RoleChange> onRoleChange) {
         this.self = parts.self();
         this.core = parts.core();
-        this.hardStates = parts.hardStates();
+        this.hardStates = new HardStateWriter(parts.hardStates(), parts.hardStateThreads(), wakeup);
         this.transport = parts.transport();
         this.logWriter = parts.logWriter();
         this.applier = parts.applier();
@@ -186,7 +190,8 @@ final class RaftDriver implements Task {
         this.peers = new Mailbox<>(options.inboxCapacity(), inboxBytes, PeerEvent::bytes, wakeup);
         this.wakeup = wakeup;
         this.time = new DriverTime(clock, options.electionTimeout().toMillis());
-        this.promise = new PromiseRecord(hardStates, options.electionTimeout().toMillis());
+        this.promise =
+                new PromiseRecord(parts.hardStates(), options.electionTimeout().toMillis());
         this.disk = new DiskWatch(options.electionTimeout().toNanos() * DISK_TIMEOUTS);
         this.quiescence = parts.heartbeats()
                 .map(replica -> new Quiescence(self, core, time, replica, options.electionTimeout(), wakeup))
@@ -260,6 +265,9 @@ final class RaftDriver implements Task {
 
     @Override
     public int doWork() {
+        if (suspended != null) {
+            return resume() ? 1 : 0;
+        }
         int work = stepMembership();
         int ticks = tick();
         work += stepReports();
@@ -274,12 +282,17 @@ final class RaftDriver implements Task {
         if (core.hasReady()) {
             Ready ready = core.ready();
             observeChanges();
-            carryOut(ready);
+            send(ready.messages());
+            ready.hardState().ifPresent(hardStates::save);
+            suspended = ready;
+            if (!resume()) {
+                return 0;
+            }
             work++;
         } else {
             observeChanges();
+            settleReceivedSnapshot();
         }
-        settleReceivedSnapshot();
         if (quiescence == null) {
             return work + ticks;
         }
@@ -295,6 +308,9 @@ final class RaftDriver implements Task {
 
     @Override
     public long idleNanos() {
+        if (suspended != null) {
+            return Long.MAX_VALUE;
+        }
         long now = clock.nanoTime();
         long untilTick = time.tickedNanos() + NANOS_PER_MILLI * untilWork() - now;
         long untilProposal = core.isInDoubt() ? Long.MAX_VALUE : proposals.nanosUntilGathered(now);
@@ -309,6 +325,7 @@ final class RaftDriver implements Task {
         if (quiescence != null) {
             quiescence.withdraw();
         }
+        hardStates.await();
     }
 
     private long untilWork() {
@@ -493,9 +510,13 @@ final class RaftDriver implements Task {
         }
     }
 
-    private void carryOut(Ready ready) {
-        send(ready.messages());
-        ready.hardState().ifPresent(hardStates::save);
+    /** Carries out the rest of a {@link Ready}. Returns false if its term and vote are not durable yet. */
+    private boolean resume() {
+        if (hardStates.isSaving()) {
+            return false;
+        }
+        Ready ready = suspended;
+        suspended = null;
         send(ready.messagesAfterHardState());
         ready.snapshots().installed().ifPresent(this::install);
         ready.append().ifPresent(this::append);
@@ -512,6 +533,8 @@ final class RaftDriver implements Task {
         meet();
         ready.roleChange().ifPresent(this::changeRole);
         snapshots.ifPresent(transfer -> transfer.carryOut(ready.snapshots()));
+        settleReceivedSnapshot();
+        return true;
     }
 
     /** The snapshot is durable, so it replaces the log. Log and state machine need it before the entries that follow it. */

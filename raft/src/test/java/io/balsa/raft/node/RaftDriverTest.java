@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import static io.balsa.raft.node.TestMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Records;
 import io.balsa.raft.core.CoreOptions;
@@ -16,6 +17,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.CommandTrace;
 import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.Signal;
 import java.lang.reflect.Proxy;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -56,6 +59,8 @@ class RaftDriverTest {
 
     private long suspendedNanos;
     private final ReadLease lease = new ReadLease(suspendable(() -> nowNanos));
+    private final TestHardState hardState = new TestHardState();
+    private Executor hardStateThreads = Runnable::run;
     private RaftDriver driver;
     private LogWriter logWriter;
     private Applier applier;
@@ -95,7 +100,8 @@ class RaftDriverTest {
                 new RaftDriver.Parts(
                         N1,
                         core,
-                        new TestHardState(),
+                        hardState,
+                        hardStateThreads,
                         transport,
                         logWriter,
                         applier,
@@ -266,6 +272,41 @@ class RaftDriverTest {
         assertThat(driver.droppedMessages()).isEqualTo(1);
         settle();
         assertThat(driver.receive(message)).isTrue();
+    }
+
+    /** Gets a request for its vote, whose save is left to the caller. */
+    private Runnable voteOnAnotherThread() {
+        List<Runnable> saves = new ArrayList<>();
+        hardStateThreads = saves::add;
+        start(RaftOptions.DEFAULT, N1, N2, N3);
+        driver.receive(new Message.RequestVote(N2, N1, 1, 0, 0, true));
+        settle();
+        assertThat(saves).hasSize(1);
+        return saves.get(0);
+    }
+
+    @Test
+    void aDriverYieldsItsThreadAndSendsNothingUntilItsVoteIsDurable() {
+        Runnable save = voteOnAnotherThread();
+        hearFrom(1, 1);
+        live(10_000);
+        assertThat(sent).isEmpty();
+        assertThat(driver.idleNanos()).isEqualTo(Long.MAX_VALUE);
+
+        save.run();
+        settle();
+        assertThat(hardState.load().term()).isEqualTo(1);
+        assertThat(sent).startsWith(new Message.RequestVoteResponse(N1, N2, 1, true));
+        assertThat(driver.observed().leader()).contains(N2);
+    }
+
+    @Test
+    void aSaveThatFailsOnAnotherThreadHaltsTheDriver() {
+        Runnable save = voteOnAnotherThread();
+        hardState.failWith(new StorageException("the disk is full"));
+        save.run();
+        assertThatThrownBy(driver::doWork).hasMessage("the disk is full");
+        assertThat(sent).isEmpty();
     }
 
     @Test

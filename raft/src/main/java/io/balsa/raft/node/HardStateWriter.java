@@ -1,0 +1,62 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.HardState;
+import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.threads.Signal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Saves term and vote for the driver, one at a time. When a host fails, hundreds of groups vote at once. On the thread that their drivers share, those
+ * syncs would add up, and delay the heartbeats of healthy groups. Used by the driver only.
+ */
+final class HardStateWriter {
+    private final HardStateStorage storage;
+    private final Executor executor;
+    private final Signal driver;
+
+    /** Always completes normally: with the failure, or with null. */
+    private CompletableFuture<Throwable> saving = CompletableFuture.completedFuture(null);
+
+    /** @param driver signalled when a save is complete */
+    HardStateWriter(HardStateStorage storage, Executor executor, Signal driver) {
+        this.storage = storage;
+        this.executor = executor;
+        this.driver = driver;
+    }
+
+    /** Begins a save. Nothing else may use the storage while {@link #isSaving}. */
+    void save(HardState state) {
+        CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+        executor.execute(() -> {
+            try {
+                storage.save(state);
+                outcome.complete(null);
+            } catch (RuntimeException | Error failure) {
+                outcome.complete(failure);
+            }
+            driver.signal();
+        });
+        saving = outcome;
+    }
+
+    /** Whether the last save is still in flight. Throws what it has thrown. */
+    boolean isSaving() {
+        if (!saving.isDone()) {
+            return true;
+        }
+        Throwable failure = saving.join();
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        if (failure != null) {
+            throw (RuntimeException) failure;
+        }
+        return false;
+    }
+
+    /** Waits for the save in flight, so that the directory can be unlocked or erased. */
+    void await() {
+        Throwable unused = saving.join();
+    }
+}

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -24,7 +24,7 @@ final class BootstrapConsent {
     private final NodeSettings settings;
     private final BootstrapPromises promises;
     private final Predicate<String> hasDirectory;
-    private final Function<String, Optional<String>> whyTaken;
+    private final BiFunction<String, NodeId, Optional<String>> whyTaken;
 
     /** The initial members of each group that was started in this run; empty for a group that this host has joined. */
     private final Map<String, Set<NodeId>> initialMembers = new HashMap<>();
@@ -33,10 +33,12 @@ final class BootstrapConsent {
 
     /**
      * @param hasDirectory whether the data directory has a part for a group
-     * @param whyTaken why the catalog rules out a bootstrap of a group from member lists, if it does
+     * @param whyTaken why the catalog rules out that a host bootstraps a group from its member list, if it does
      */
     BootstrapConsent(
-            NodeSettings settings, Predicate<String> hasDirectory, Function<String, Optional<String>> whyTaken) {
+            NodeSettings settings,
+            Predicate<String> hasDirectory,
+            BiFunction<String, NodeId, Optional<String>> whyTaken) {
         this.whyTaken = whyTaken;
         this.settings = settings;
         this.promises = new BootstrapPromises(settings.dataDirectory());
@@ -47,7 +49,7 @@ final class BootstrapConsent {
      * Notes that a group starts on this host.
      *
      * @return the hosts whose consent it needs; none unless it bootstraps
-     * @throws IllegalStateException if this host has consented to a bootstrap by hosts that its list now lacks
+     * @throws IllegalStateException if this host has consented to a bootstrap by hosts that its list now lacks, or would bootstrap a taken name alone
      */
     synchronized Set<NodeId> start(String group, NodeData.Storage storage) {
         Set<NodeId> listed = settings.joining ? Set.of() : settings.listed();
@@ -68,6 +70,12 @@ final class BootstrapConsent {
                     + "' with " + promises.of(group) + ", and its member list is now " + listed
                     + ". List the former members, or join() the group. If they never ran it, delete "
                     + promises.fileOf(group).orElseThrow());
+        }
+        // Any other list needs the consent of its hosts, and they need this one's.
+        Optional<String> taken = listed.size() == 1 ? whyTaken.apply(group, settings.id) : Optional.empty();
+        if (taken.isPresent()) {
+            throw new IllegalStateException(
+                    "node " + settings.id + " can't start group '" + group + "': " + taken.get());
         }
         withData.remove(group);
         initialMembers.put(group, listed);
@@ -93,7 +101,7 @@ final class BootstrapConsent {
      * @return the objection, about this host as "it"; empty for consent
      */
     synchronized Optional<String> objection(String group, NodeId peer, Set<NodeId> members) {
-        Optional<String> taken = whyTaken.apply(group);
+        Optional<String> taken = whyTaken.apply(group, peer);
         if (taken.isPresent()) {
             return taken;
         }

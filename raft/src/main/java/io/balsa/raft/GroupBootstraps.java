@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
 
     private final NettyGroupTransports transports;
     private final BootstrapConsent consent;
+    private final Predicate<String> isStarting;
     private final String listed;
     private final ScheduledThreadPoolExecutor thread;
 
@@ -68,7 +70,12 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
 
     // The retries run until this object is closed.
     @SuppressWarnings("FutureReturnValueIgnored")
-    GroupBootstraps(NodeSettings settings, NettyGroupTransports transports, BootstrapConsent consent) {
+    GroupBootstraps(
+            NodeSettings settings,
+            NettyGroupTransports transports,
+            BootstrapConsent consent,
+            Predicate<String> isStarting) {
+        this.isStarting = isStarting;
         this.transports = transports;
         this.consent = consent;
         this.listed = settings.listed().stream().map(NodeId::value).collect(Collectors.joining(","));
@@ -151,10 +158,13 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
             Set<NodeId> members = Arrays.stream(words[2].split(",", -1))
                     .map(NodeId::of)
                     .collect(Collectors.toCollection(TreeSet::new));
-            consent.objection(group, from, members)
-                    .ifPresentOrElse(
-                            why -> tell(from, Kind.OBJECTION, group, why),
-                            () -> tell(from, Kind.CONSENT, group, words[2]));
+            Optional<String> objection = consent.objection(group, from, members);
+            if (objection.isEmpty()) {
+                tell(from, Kind.CONSENT, group, words[2]);
+            } else if (!isStarting.test(group)) {
+                // During its own start, this host has a directory that it has not read yet. The peer retries.
+                tell(from, Kind.OBJECTION, group, objection.get());
+            }
         } else if (bootstrap != null && kind == Kind.OBJECTION) {
             bootstrap.objected(from, words[2]);
         } else if (bootstrap != null && words[2].equals(listed)) {
@@ -234,7 +244,7 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         }
 
         void objected(NodeId peer, String why) {
-            // A host also objects for a moment while it starts the group itself.
+            // A single objection may have raced with the start of the group on that host.
             boolean persists = missing.contains(peer) && why.equals(objections.put(peer, why));
             if (persists && !why.equals(logged.put(peer, why))) {
                 LOG.warn("group '{}' can't bootstrap with node {}: {}", group, peer, why);

@@ -148,7 +148,7 @@ final class GroupsHost implements AutoCloseable {
                 settings,
                 group -> directoryOf(group).filter(Files::exists).isPresent(),
                 driver.catalog::whyNotFromList);
-        bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent));
+        bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent, this::isStarting));
         host = parts.keep(
                 "groups",
                 new RaftHost(description.id, bootstraps, SystemClock.INSTANCE, options.maxSnapshotBytesPerSecond()));
@@ -224,6 +224,11 @@ final class GroupsHost implements AutoCloseable {
                 .flatMap(member -> member.started().stream())
                 .mapToLong(started -> started.node().status().lastIndex())
                 .sum();
+    }
+
+    private boolean isStarting(String group) {
+        Member member = groups.get(group);
+        return member != null && !member.start.isDone();
     }
 
     Optional<CatalogHost.Running> running(String group) {

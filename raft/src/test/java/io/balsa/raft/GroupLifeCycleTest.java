@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -295,6 +296,46 @@ class GroupLifeCycleTest {
 
         hosts.get("n4").join("a").join();
         assertThat(tea("n4", "a")).isEqualTo("1");
+    }
+
+    @Test
+    @Tag("slow")
+    void hostsThatKnowOfAGroupElsewhereDoNotBootstrapAnother() {
+        THREE.forEach(host -> open(host).start("b", Words::new));
+        propose(replica("n1", "b"), "tea=1").join();
+        Members others = new Members("n4", "n5");
+        members.addresses.putAll(others.addresses);
+        for (String host : others.addresses.keySet()) {
+            RaftGroups opened = open(host);
+            await().until(() ->
+                    opened.placement().getOrDefault("b", new TreeSet<>()).size() == THREE.size());
+        }
+        hosts.values().forEach(RaftGroups::close);
+
+        members = others;
+        open("n5").start("b", Words::new);
+        RaftGroup<Words> second = open("n4").start("b", Words::new);
+        await().untilAsserted(() -> assertThatThrownBy(() -> second.awaitReady(Duration.ZERO))
+                .hasMessageContaining("that group has the members [n1, n2, n3]"));
+        assertThat(second.status().term()).isZero();
+
+        members.addresses.remove("n5");
+        assertThatThrownBy(() -> open("n4").group("b", Words.class))
+                .hasMessageContaining("that group has the members [n1, n2, n3]");
+    }
+
+    @Test
+    @Tag("slow")
+    void anInitialMemberStartsLateAfterAnotherWasRemoved() {
+        RaftGroups late = open("n3");
+        List.of("n1", "n2").forEach(host -> open(host).start("a", Words::new));
+        propose(replica("n2", "a"), "tea=1").join();
+        members.addresses.putAll(new Members("n4").addresses);
+        open("n4").move("a", "n1", "n4").join();
+        awaitErased("n1", "a");
+
+        late.start("a", Words::new);
+        assertThat(tea("n3", "a")).isEqualTo("1");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.StoreDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -163,9 +164,10 @@ class RaftGroupsTest {
         assertThat(tea(restarted.get(2))).isEqualTo("price3");
     }
 
-    private RaftGroups reopen(RaftGroups host, Map<String, String> list) {
-        host.close();
-        return open(host.id().value(), list);
+    /** Leaves n1 as if it had not yet heard of the members of any group. */
+    private void closeAndForgetCatalog() throws IOException {
+        open.forEach(RaftGroups::close);
+        StoreDirectory.delete(data.resolve("n1/catalog"));
     }
 
     private RaftGroups open(String id, Map<String, String> list) {
@@ -196,27 +198,28 @@ class RaftGroupsTest {
         List<RaftGroup<Words>> first =
                 IDS.stream().map(id -> open(id).start("b", Words::new)).toList();
         get(propose(first.get(0), "tea=3"));
+        get(first.get(0).read(state -> true));
+        closeAndForgetCatalog();
+
         Map<String, String> list = otherList();
         RaftGroup<Words> second = open("n4", list).start("b", Words::new);
         open("n5", list).start("b", Words::new);
-        assertWaits(second, "its group 'b' has the initial members [n1, n2, n3], not [n1, n4, n5]");
-
-        RaftGroups n1 = reopen(open.get(0), list);
+        RaftGroups n1 = open("n1", list);
         n1.start("a", Words::new);
         assertWaits(second, "it has data of group 'b', and has not started that group");
         n1.start("b", Words::new);
-        assertWaits(second, "its group 'b' has the initial members [n1, n2, n3]");
+        assertWaits(second, "its group 'b' has the initial members [n1, n2, n3], not [n1, n4, n5]");
     }
 
     @Test
     void aHostConsentsToAGroupThatItHasNotStartedAndRemembersThat() throws Exception {
-        RaftGroups n1 = open("n1");
-        n1.start("a", Words::new);
+        open("n1").start("a", Words::new);
         open("n2").start("b", Words::new);
         get(propose(open("n3").start("b", Words::new), "tea=3"));
 
+        closeAndForgetCatalog();
         Map<String, String> list = otherList();
-        RaftGroups again = reopen(n1, list);
+        RaftGroups again = open("n1", list);
         again.start("c", Words::new);
         assertWaits(open("n4", list).start("b", Words::new), "it has consented to bootstrap group 'b' with [n2, n3]");
         assertThatThrownBy(() -> again.start("b", Words::new))

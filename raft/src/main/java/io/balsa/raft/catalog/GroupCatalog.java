@@ -199,20 +199,25 @@ public final class GroupCatalog {
         }
         return replica(group)
                 .orElseThrow(() -> new IllegalStateException("node " + self + " can't start group '" + group + "': "
-                        + whyNotFromList(group).orElse("its replica is being removed")));
+                        + (mayStartFromList(name) ? "its replica is being removed" : whyTaken(name.known))));
     }
 
-    /** Why a group of this name must not bootstrap from member lists; empty if it may. */
-    public synchronized Optional<String> whyNotFromList(String group) {
-        Name name = names.get(group);
-        if (name == null || mayStartFromList(name)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                name.known.isLive()
-                        ? "that group has the members " + name.known.members().members()
-                                + "; to get a replica of it, call join(group) or move(group, from, to)"
-                        : "that group was deleted; to use its name again, call create(group, hosts)");
+    /** Why a host must not bootstrap a group of this name from its member list; empty if it may. Once the group has committed, only a late voter may. */
+    public synchronized Optional<String> whyNotFromList(String group, NodeId member) {
+        Incarnation known =
+                Optional.ofNullable(names.get(group)).map(name -> name.known).orElse(Incarnation.NONE);
+        boolean isLateVoter =
+                known.isListed() && known.isLive() && known.members().isVoter(member);
+        return known.equals(Incarnation.NONE) || known.mayBeUnborn() || isLateVoter
+                ? Optional.empty()
+                : Optional.of(whyTaken(known));
+    }
+
+    private static String whyTaken(Incarnation known) {
+        return known.isLive()
+                ? "that group has the members " + known.members().members()
+                        + "; to get a replica of it, call join(group) or move(group, from, to)"
+                : "that group was deleted; to use its name again, call create(group, hosts)";
     }
 
     private boolean mayStartFromList(Name name) {
@@ -303,12 +308,15 @@ public final class GroupCatalog {
     }
 
     private boolean hasNoStepDue(Name name) {
-        return name.saved.replica().isPresent()
-                && !name.known.members().isLearner(self)
+        Phase phase = name.known.phase();
+        boolean isInPlace = name.saved.replica().isPresent()
+                ? phase == Phase.ACTIVE && !name.known.members().isLearner(self)
+                : (phase == Phase.ACTIVE || phase == Phase.DELETED)
+                        && name.known.memberOn(self).isEmpty();
+        return isInPlace
                 && name.work.isDone()
                 && !name.isStopping
                 && !name.hasLeftovers
-                && name.known.phase() == Phase.ACTIVE
                 && name.known.moves().isEmpty()
                 && name.known.equals(name.saved.incarnation());
     }

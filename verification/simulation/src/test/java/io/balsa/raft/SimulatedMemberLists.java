@@ -62,7 +62,8 @@ public final class SimulatedMemberLists {
             NodeSettings settings = new NodeSettings(id.value(), "simulation");
             list.forEach(member -> settings.addMember(member.value(), member + ":7000"));
             settings.keepIn(Files.createDirectories(directory));
-            consent = new BootstrapConsent(settings, group -> !initialMembers().isEmpty(), group -> Optional.empty());
+            consent = new BootstrapConsent(
+                    settings, group -> !initialMembers().isEmpty(), (group, peer) -> Optional.empty());
             hasStarted = false;
             missing = new HashSet<>();
         }

@@ -2,7 +2,6 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DaemonThreads;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -41,11 +40,6 @@ final class StateThreads implements AutoCloseable {
 
     static boolean isCurrent() {
         return Thread.currentThread() instanceof StateThread;
-    }
-
-    /** For other work of a group that may block. */
-    Executor pool() {
-        return pool;
     }
 
     StateSlot newSlot() {

@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Backoff;
@@ -200,6 +201,8 @@ final class PeerConnection {
     }
 
     private void initialize(SocketChannel channel) {
+        // Before the hello is made, which may then only be newer.
+        Lineage introduced = all.introductions().own().lineage();
         ConnectionPipeline.ofDialer(
                 channel,
                 all.tls(),
@@ -210,7 +213,7 @@ final class PeerConnection {
                         all.versions(),
                         Handshake.MAX_FRAME_BYTES,
                         all.limits().handshakeTimeoutMillis(),
-                        new HandshakeOutcome(channel)));
+                        new HandshakeOutcome(channel, introduced)));
     }
 
     /**
@@ -280,13 +283,17 @@ final class PeerConnection {
 
     private final class HandshakeOutcome implements HandshakeDialer.Outcome {
         private final Channel channel;
+        private final Lineage introduced;
         /** Whether the peer refuses this server for good. */
         private boolean excluded;
+        /** Whether the hello lacked a mark that the directory has now. */
+        private boolean isOutdated;
         /** The reason that the peer gave, for users; empty if it gave none. */
         private Optional<String> refusal = Optional.empty();
 
-        HandshakeOutcome(Channel channel) {
+        HandshakeOutcome(Channel channel, Lineage introduced) {
             this.channel = channel;
+            this.introduced = introduced;
         }
 
         @Override
@@ -328,6 +335,13 @@ final class PeerConnection {
         @Override
         public void onVerdict(HelloReply reply, String text) {
             refusal = Optional.of(ConnectFailure.ofRefusal(reply, text));
+            if (reply.getVerdict() == HelloReply.Verdict.OLD_DIRECTORY
+                    && !introduced.equals(all.introductions().own().lineage())) {
+                // A third server may have told the peer of the new mark while the hello was in flight. The next attempt
+                // has it.
+                isOutdated = true;
+                return;
+            }
             all.meetSuccessor(peer, reply, target);
             excluded = all.refused(peer, reply, text);
         }
@@ -339,7 +353,10 @@ final class PeerConnection {
                 return;
             }
             current = null;
-            if (excluded) {
+            if (isOutdated) {
+                connecting = false;
+                scheduleNextAttempt();
+            } else if (excluded) {
                 // The groups were told, and log it once for all peers.
                 connecting = false;
                 rememberObstacle(refusal.orElse(text));

@@ -351,6 +351,42 @@ class NettyTransportHandshakeTest {
     }
 
     @Test
+    @Tag("case-91")
+    void aMarkThatOvertakesTheHelloDoesNotMakeTheDirectoryAnOldCopy() throws IOException {
+        Lineage start = Lineage.NONE.next(1);
+        TransportLimits patient = new TransportLimits(64 << 10, 1000, 1 << 20, 100, 60_000, 60_000, 60_000, 1, 20);
+        NettyTransport b = new NettyTransport(
+                new NodeIdentity("test", B, NodeIdentity.randomId(), NodeIdentity.randomId(), "", start),
+                ANY_PORT,
+                Map.of(),
+                patient,
+                KnownPeers.inMemory(),
+                ProtocolVersions.CURRENT,
+                Tls.NONE,
+                threads,
+                false);
+        open.add(b);
+        RecordingReceiver received = new RecordingReceiver();
+        b.start(received);
+        HandshakenListener a = listener();
+        b.setPeer(A, a.address());
+        HelloReply oldCopy = welcome("a").setVerdict(Verdict.OLD_DIRECTORY).build();
+
+        try (RawConnection first = new RawConnection(a.server.accept())) {
+            assertThat(first.readFrame(Hello.parser()).getLineageNumber()).isEqualTo(1);
+            b.marked(start.next(2));
+            first.writeFrame(oldCopy);
+            try (RawConnection second = new RawConnection(a.server.accept())) {
+                assertThat(second.readFrame(Hello.parser()).getLineageNumber()).isEqualTo(2);
+                assertThat(received.refusals).isEmpty();
+
+                second.writeFrame(oldCopy);
+                await().until(() -> !received.refusals.isEmpty());
+            }
+        }
+    }
+
+    @Test
     @Tag("case-47")
     @Tag("case-49")
     @Tag("slow")

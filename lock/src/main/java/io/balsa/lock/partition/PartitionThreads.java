@@ -16,6 +16,9 @@ import java.util.function.Consumer;
 
 /** The real threads of an instance: a timer, a pool for callbacks that grows when they block, and a thread per worker. Idle threads exit. */
 public final class PartitionThreads implements Host {
+    /** A revocation's timeout runs while its callback is queued. So many threads work off 10,000 callbacks in time, even if none is slow enough to add one. */
+    private static final int CALLBACK_THREADS = 32;
+
     private final ClientMachine machine;
     private final ThreadTimer timer;
     private final Executor callbacks;
@@ -24,7 +27,7 @@ public final class PartitionThreads implements Host {
     public PartitionThreads(ClientMachine machine, String group) {
         this.machine = machine;
         this.timer = machine.leaseTimer("balsa-partition-timer-" + group);
-        this.callbacks = machine.workOn(new ApplicationThreads("balsa-partition-" + group));
+        this.callbacks = machine.workOn(new ApplicationThreads("balsa-partition-" + group, CALLBACK_THREADS));
     }
 
     /** Whether the current thread is in a worker or a listener. */
@@ -76,6 +79,8 @@ public final class PartitionThreads implements Host {
         // Guarded by this, so that no interrupt reaches the next task of a pool's thread.
         private Thread thread;
 
+        private volatile boolean isInterrupted;
+
         void run(PartitionWorker code, Partition partition, Consumer<Optional<Throwable>> done) {
             Optional<Throwable> failure = Optional.empty();
             try {
@@ -94,11 +99,18 @@ public final class PartitionThreads implements Host {
 
         private synchronized void runOn(Thread current) {
             thread = current;
+            deliverInterrupt();
         }
 
         @Override
-        public synchronized void interrupt() {
-            if (thread != null) {
+        public void interrupt() {
+            isInterrupted = true;
+            // The interrupt of a thread in a channel closes that channel, and so waits for a disk that hangs.
+            ApplicationThreads.shared().execute(this::deliverInterrupt);
+        }
+
+        private synchronized void deliverInterrupt() {
+            if (thread != null && isInterrupted) {
                 thread.interrupt();
             }
         }

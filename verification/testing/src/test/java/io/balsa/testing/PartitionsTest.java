@@ -12,6 +12,7 @@ import io.balsa.lock.PartitionLostException;
 import io.balsa.lock.Partitions;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
+import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -138,6 +139,49 @@ class PartitionsTest {
                 interrupted.await();
                 until(() -> !failures.isEmpty());
                 assertThat(failures).singleElement().isInstanceOf(TimeoutException.class);
+            }
+        }
+    }
+
+    /** Like a file on a disk that hangs: its close, and so an interrupt, waits for the write. */
+    private static final class StuckChannel extends AbstractInterruptibleChannel {
+        final CompletableFuture<Void> writing = new CompletableFuture<>();
+        final CompletableFuture<Void> written = new CompletableFuture<>();
+
+        void write() throws IOException {
+            begin();
+            writing.complete(null);
+            written.join();
+            end(true);
+        }
+
+        @Override
+        protected void implCloseChannel() {
+            written.join();
+        }
+    }
+
+    @Test
+    void anInterruptThatBlocksHoldsUpNoHandover(TestCluster cluster) {
+        StuckChannel disk = new StuckChannel();
+        try (Partitions first = of(cluster, "a", "stuck", 2)
+                .revocationTimeout(Duration.ofMinutes(2))
+                .join(partition -> {
+                    partition.awaitRevocation(HOUR);
+                    if (!disk.writing.isDone()) {
+                        disk.write();
+                    }
+                })) {
+            awaitOwned(first, 2);
+            try (Partitions second = of(cluster, "b", "stuck", 2).join(new Idle())) {
+                disk.writing.join();
+                // This also waits until the instance has set its timer.
+                assertThat(first.metrics().timeouts()).isZero();
+                cluster.advance(Duration.ofMinutes(2));
+                awaitOwned(second, 1);
+                assertThat(first.metrics().timeouts()).isEqualTo(1);
+            } finally {
+                disk.written.complete(null);
             }
         }
     }

@@ -64,7 +64,7 @@ final class HttpPartitions {
             keys.addAll(page.keys());
             if (keys.stream().mapToLong(key -> BYTES_PER_KEY + key.size()).sum() > MAX_BYTES) {
                 throw ApiException.invalid("the keys under '" + range.prefix()
-                        + "' are too many for the HTTP port; use a longer prefix, or `balsa partition`");
+                        + "' are too many for the HTTP port; use `balsa partition`, or list a longer prefix");
             }
             return page.more()
                     ? read(client, range.after(page), keys)

@@ -49,7 +49,7 @@ final class BootstrapConsent {
      * Notes that a group starts on this host.
      *
      * @return the hosts whose consent it needs; none unless it bootstraps
-     * @throws IllegalStateException if this host has consented to a bootstrap by hosts that its list now lacks, or would bootstrap a taken name alone
+     * @throws IllegalStateException if this host has consented to a bootstrap by hosts that its list now lacks
      */
     synchronized Set<NodeId> start(String group, NodeData.Storage storage) {
         Set<NodeId> listed = settings.joining ? Set.of() : settings.listed();
@@ -70,12 +70,6 @@ final class BootstrapConsent {
                     + "' with " + promises.of(group) + ", and its member list is now " + listed
                     + ". List the former members, or join() the group. If they never ran it, delete "
                     + promises.fileOf(group).orElseThrow());
-        }
-        // Any other list needs the consent of its hosts, and they need this one's.
-        Optional<String> taken = listed.size() == 1 ? whyTaken.apply(group, settings.id) : Optional.empty();
-        if (taken.isPresent()) {
-            throw new IllegalStateException(
-                    "node " + settings.id + " can't start group '" + group + "': " + taken.get());
         }
         withData.remove(group);
         initialMembers.put(group, listed);

@@ -7,6 +7,7 @@ import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.RaftService;
+import java.util.concurrent.Executor;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
 final class GroupAssembly<M> {
@@ -61,9 +62,9 @@ final class GroupAssembly<M> {
         return leaders.appliedMembers();
     }
 
-    /** Lets the group sleep while it is idle. Call this before the node is built. */
-    void sleepWith(HostHeartbeats.Replica heartbeats) {
-        machine.sleepWith(heartbeats);
+    /** Makes the group one of many: it sleeps while it is idle, and other threads save its votes. Call this before the node is built. */
+    void shareHost(HostHeartbeats.Replica heartbeats, Executor hardStateThreads) {
+        machine.shareHost(heartbeats, hardStateThreads);
     }
 
     RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {

@@ -49,6 +49,7 @@ final class GroupMachine implements HostedMachine {
     private final StateSlot applier;
     private final LeaderListeners listeners;
     private Optional<HostHeartbeats.Replica> heartbeats = Optional.empty();
+    private Executor hardStateThreads = Runnable::run;
     private long warnedNanos = System.nanoTime() - QUIET_NANOS;
 
     /** @param name the member in messages */
@@ -105,7 +106,8 @@ final class GroupMachine implements HostedMachine {
     }
 
     /** Call this before the node is built. */
-    void sleepWith(HostHeartbeats.Replica ofHost) {
+    void shareHost(HostHeartbeats.Replica ofHost, Executor forHardState) {
+        hardStateThreads = forHardState;
         heartbeats = Optional.of(ofHost);
     }
 
@@ -116,7 +118,7 @@ final class GroupMachine implements HostedMachine {
 
     @Override
     public Executor hardStateThreads() {
-        return heartbeats.isPresent() ? threads.pool() : Runnable::run;
+        return hardStateThreads;
     }
 
     @Override

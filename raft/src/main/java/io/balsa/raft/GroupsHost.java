@@ -44,7 +44,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,6 +64,8 @@ final class GroupsHost implements AutoCloseable {
 
     private static final long CACHED_BYTES = 1L << 20;
     private static final int MAX_STARTING = 16;
+    private static final int MAX_SAVING_VOTES = 16;
+    private static final long IDLE_SECONDS = 10;
     private static final int MAX_CLOSING = 32;
     private static final long CLOSE_SECONDS = 60;
 
@@ -74,6 +78,7 @@ final class GroupsHost implements AutoCloseable {
     private final GroupBootstraps bootstraps;
     private final GroupPeers peers;
     private final HostHeartbeats heartbeats;
+    private final ThreadPoolExecutor hardStateThreads;
 
     private final Optional<Consumer<GroupSetup>> eachGroup;
     private final CatalogDriver driver;
@@ -149,6 +154,16 @@ final class GroupsHost implements AutoCloseable {
                 group -> directoryOf(group).filter(Files::exists).isPresent(),
                 driver.catalog::whyNotFromList);
         bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent, this::isStarting));
+        // Each group has at most one save in this queue.
+        hardStateThreads = new ThreadPoolExecutor(
+                MAX_SAVING_VOTES,
+                MAX_SAVING_VOTES,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.named("balsa-votes-" + description.id));
+        hardStateThreads.allowCoreThreadTimeOut(true);
+        parts.<AutoCloseable>keep("vote threads", hardStateThreads::shutdown);
         host = parts.keep(
                 "groups",
                 new RaftHost(description.id, bootstraps, SystemClock.INSTANCE, options.maxSnapshotBytesPerSecond()));
@@ -304,6 +319,10 @@ final class GroupsHost implements AutoCloseable {
                 throw new IllegalStateException("node " + description.id + " is closed");
             }
             RaftOptions own = description.checkedOptions(defaults(), change);
+            if (driver.catalog.replicaId(group).isEmpty()) {
+                // Before a replica is assigned, which would be in the way of a later join.
+                checkNotAlone(group);
+            }
             CatalogEntry entry = driver.catalog.replicaOrListed(group);
             return UsedStates.start(newReplica, replica -> start(group, entry, replica, own, member, onStart));
         } finally {
@@ -340,7 +359,10 @@ final class GroupsHost implements AutoCloseable {
         String wireName = entry.incarnation().wireName(group);
         GroupAssembly<M> assembly = new GroupAssembly<>(description, id, port, group, replica, own);
         NodeData.Storage storage = files.isPresent() ? openStorage(own, group, id) : new NodeMemory().storage();
-        assembly.sleepWith(heartbeats.replica(wireName));
+        if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
+            checkNotAlone(group);
+        }
+        assembly.shareHost(heartbeats.replica(wireName), hardStateThreads);
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(
                 wireName, id, builder -> assembly.describe(describeMembers(builder, group, entry, storage), options)
@@ -358,6 +380,13 @@ final class GroupsHost implements AutoCloseable {
         member.start.complete(Optional.of(
                 new Started(started, node, assembly, replica.state().get().getClass())));
         return started;
+    }
+
+    /** A list of one host needs nobody's consent, so only the catalog keeps it from bootstrapping a second group of this name. */
+    private void checkNotAlone(String group) {
+        if (!settings.joining && settings.listed().size() == 1) {
+            driver.catalog.checkNoOtherMembers(group);
+        }
     }
 
     private RaftNode.Builder describeMembers(

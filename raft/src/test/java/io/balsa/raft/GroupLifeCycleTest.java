@@ -326,6 +326,27 @@ class GroupLifeCycleTest {
 
     @Test
     @Tag("slow")
+    void aHostThatListsOnlyItselfDoesNotBootstrapATakenNameAndCanJoinIt() {
+        members = new Members("n1");
+        open("n1").start("b", Words::new);
+        propose(replica("n1", "b"), "tea=1").join();
+        members.addresses.putAll(new Members("n2").addresses);
+        RaftGroups informed = open("n2");
+        await().until(() ->
+                informed.placement().getOrDefault("b", new TreeSet<>()).contains("n1"));
+
+        String first = members.addresses.remove("n1");
+        assertThatThrownBy(() -> open("n2").start("b", Words::new))
+                .hasMessageContaining("that group has the members [n1]");
+        assertThat(hosts.get("n2").list()).isEmpty();
+
+        members.addresses.put("n1", first);
+        open("n2").join("b").join();
+        assertThat(tea("n2", "b")).isEqualTo("1");
+    }
+
+    @Test
+    @Tag("slow")
     void anInitialMemberStartsLateAfterAnotherWasRemoved() {
         RaftGroups late = open("n3");
         List.of("n1", "n2").forEach(host -> open(host).start("a", Words::new));

@@ -198,19 +198,35 @@ public final class GroupCatalog {
             assignFromList(name);
         }
         return replica(group)
-                .orElseThrow(() -> new IllegalStateException("node " + self + " can't start group '" + group + "': "
-                        + (mayStartFromList(name) ? "its replica is being removed" : whyTaken(name.known))));
+                .orElseThrow(() -> cannotStart(
+                        group, mayStartFromList(name) ? "its replica is being removed" : whyTaken(name.known)));
     }
 
     /** Why a host must not bootstrap a group of this name from its member list; empty if it may. Once the group has committed, only a late voter may. */
     public synchronized Optional<String> whyNotFromList(String group, NodeId member) {
-        Incarnation known =
-                Optional.ofNullable(names.get(group)).map(name -> name.known).orElse(Incarnation.NONE);
+        Incarnation known = knownOf(group);
         boolean isLateVoter =
                 known.isListed() && known.isLive() && known.members().isVoter(member);
         return known.equals(Incarnation.NONE) || known.mayBeUnborn() || isLateVoter
                 ? Optional.empty()
                 : Optional.of(whyTaken(known));
+    }
+
+    /** Throws an {@link IllegalStateException} if a group of this name is known to have a member on another host. */
+    public synchronized void checkNoOtherMembers(String group) {
+        Incarnation known = knownOf(group);
+        if (known.isLive() && !Set.of(self).containsAll(known.members().members())) {
+            throw cannotStart(group, whyTaken(known));
+        }
+    }
+
+    private Incarnation knownOf(String group) {
+        Name name = names.get(group);
+        return name == null ? Incarnation.NONE : name.known;
+    }
+
+    private IllegalStateException cannotStart(String group, String why) {
+        return new IllegalStateException("node " + self + " can't start group '" + group + "': " + why);
     }
 
     private static String whyTaken(Incarnation known) {

@@ -4,11 +4,14 @@ import io.balsa.raft.core.HardState;
 import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.threads.Signal;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Saves term and vote for the driver, one at a time. When a host fails, hundreds of groups vote at once. On the thread that their drivers share, those
- * syncs would add up, and delay the heartbeats of healthy groups. Used by the driver only.
+ * syncs would add up, and delay the heartbeats of healthy groups. Used by the driver only, unless a method says otherwise.
  */
 final class HardStateWriter {
     private final HardStateStorage storage;
@@ -55,8 +58,15 @@ final class HardStateWriter {
         return false;
     }
 
-    /** Waits for the save in flight, so that the directory can be unlocked or erased. */
-    void await() {
-        Throwable unused = saving.join();
+    /** Waits for the save in flight, so that the directory can be unlocked or erased. From any thread, once the driver has ended. */
+    boolean await(long millis) {
+        try {
+            saving.get(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException notSaved) {
+            return false;
+        }
+        return saving.isDone();
     }
 }

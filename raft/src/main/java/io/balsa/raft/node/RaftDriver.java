@@ -236,6 +236,10 @@ final class RaftDriver implements Task {
         wakeup.signal();
     }
 
+    HardStateWriter hardStates() {
+        return hardStates;
+    }
+
     Observed observed() {
         return observed;
     }
@@ -325,7 +329,6 @@ final class RaftDriver implements Task {
         if (quiescence != null) {
             quiescence.withdraw();
         }
-        hardStates.await();
     }
 
     private long untilWork() {

@@ -397,8 +397,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
             }
             closed = true;
             stop("the node was closed");
-            boolean ended = machinery.tasks.join(
-                    description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS);
+            long millis = description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS;
+            boolean ended = machinery.tasks.join(millis) && driver.hardStates().await(millis);
             closeQuietly("transport", description.transport);
             if (ended) {
                 closeQuietly("log", description.log);

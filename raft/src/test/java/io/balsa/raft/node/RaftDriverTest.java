@@ -292,8 +292,10 @@ class RaftDriverTest {
         live(10_000);
         assertThat(sent).isEmpty();
         assertThat(driver.idleNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(driver.hardStates().await(0)).isFalse();
 
         save.run();
+        assertThat(driver.hardStates().await(0)).isTrue();
         settle();
         assertThat(hardState.load().term()).isEqualTo(1);
         assertThat(sent).startsWith(new Message.RequestVoteResponse(N1, N2, 1, true));

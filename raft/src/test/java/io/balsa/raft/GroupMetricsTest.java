@@ -44,7 +44,7 @@ class GroupMetricsTest {
                 .clusterId("shop")
                 .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .requestTimeout(WAIT)
-                .dataDirectory(directory)
+                .dataDirectory(directory.resolve("n1"))
                 .open()) {
             RaftGroup<WordStore> teas = start(host, "teas");
             start(host, "coffees");

@@ -47,7 +47,7 @@ final class ConcurrentReads<M> implements AutoCloseable {
         try {
             threads.execute(() -> {
                 try {
-                    complete(read, store.test(read::run) ? null : closed());
+                    complete(read, runNow(read));
                 } catch (OutOfMemoryError failure) {
                     complete(read, failure);
                 }
@@ -58,6 +58,14 @@ final class ConcurrentReads<M> implements AutoCloseable {
                             ? closed()
                             : new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"));
         }
+    }
+
+    /** Returns why the read was not served, or null. */
+    private NotAppliedException runNow(FunctionRead<M, ?> read) {
+        if (read.isOverdue()) {
+            return new NotAppliedException("the read was not served: it timed out behind other reads of the store");
+        }
+        return !threads.isShutdown() && store.test(read::run) ? null : closed();
     }
 
     private static NotAppliedException closed() {

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -8,13 +9,28 @@ import java.util.function.Function;
  * any run is valid.
  */
 final class FunctionRead<M, R> {
+    /** A read with a very short timeout still expects the current state. */
+    private static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Function<? super M, ? extends R> function;
+    private final long beganNanos = System.nanoTime();
+    private final long timeoutNanos;
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private volatile R value;
     private volatile Throwable thrown;
 
-    FunctionRead(Function<? super M, ? extends R> function) {
+    FunctionRead(Function<? super M, ? extends R> function, long timeoutNanos) {
         this.function = function;
+        this.timeoutNanos = Math.max(timeoutNanos, MIN_TIMEOUT_NANOS);
+    }
+
+    boolean isOverdue() {
+        return System.nanoTime() - beganNanos > timeoutNanos;
+    }
+
+    /** The result of the last run that has succeeded; null if there is none. */
+    R value() {
+        return value;
     }
 
     /**

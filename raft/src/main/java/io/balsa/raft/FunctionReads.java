@@ -68,9 +68,9 @@ final class FunctionReads<M> {
      * @return the function's result; fails with the exception of the function
      */
     <R> CompletableFuture<R> read(
-            Function<? super M, ? extends R> function, Function<byte[], CompletableFuture<?>> ask) {
+            Function<? super M, ? extends R> function, long timeoutNanos, Function<byte[], CompletableFuture<?>> ask) {
         Query query = new Query(mark.clone());
-        FunctionRead<M, R> read = new FunctionRead<>(function);
+        FunctionRead<M, R> read = new FunctionRead<>(function, timeoutNanos);
         ConcurrentReads<M> beside = concurrent;
         if (beside == null) {
             reads.put(query, read);
@@ -91,12 +91,18 @@ final class FunctionReads<M> {
         return Arrays.equals(query, mark);
     }
 
-    /** Runs the function that a query stands for. Called by the node, between two commands. */
-    void run(byte[] query) {
+    /**
+     * Runs the function that a query stands for. Called by the node, between two commands.
+     *
+     * @return the function's result; null if there is none
+     */
+    Object run(byte[] query) {
         FunctionRead<M, ?> read = reads.get(new Query(query));
         // The read may have timed out before the node reached it.
-        if (read != null) {
-            read.run(state.get());
+        if (read == null) {
+            return null;
         }
+        read.run(state.get());
+        return read.value();
     }
 }

@@ -119,7 +119,7 @@ final class GroupAssembly<M> {
                 validated,
                 reads,
                 new SessionSupport(replica.sessions(), node, peers.transports()),
-                replica.hasOwnQueries(),
+                replica,
                 options.maxCommandBytes());
     }
 }

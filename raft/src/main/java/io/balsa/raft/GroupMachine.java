@@ -225,8 +225,8 @@ final class GroupMachine implements HostedMachine {
     @Override
     public void read(byte[] query, CompletableFuture<byte[]> reply) {
         if (reads.isFunction(query)) {
-            reads.run(query);
-            reply.complete(EMPTY);
+            // The node limits the answers that it builds in one turn by their bytes.
+            reply.complete(reads.run(query) instanceof GroupQueries.Result result ? result.bytes() : EMPTY);
             return;
         }
         try {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
@@ -27,20 +28,18 @@ final class GroupQueries<M> implements RaftService {
     private final RaftService next;
     private final FunctionReads<M> reads;
     private final SessionSupport sessions;
-    private final boolean hasOwnQueries;
+    private final Replica<M> replica;
     private final int maxQueryBytes;
 
-    /** @param hasOwnQueries whether the state is a {@link io.balsa.raft.port.StateMachine}, which the node asks itself */
+    /** @param visibleIndex the last entry that the query may have seen, if that is beyond what the node has applied */
+    record Result(byte[] bytes, long visibleIndex) {}
+
     GroupQueries(
-            RaftService next,
-            FunctionReads<M> reads,
-            SessionSupport sessions,
-            boolean hasOwnQueries,
-            int maxQueryBytes) {
+            RaftService next, FunctionReads<M> reads, SessionSupport sessions, Replica<M> replica, int maxQueryBytes) {
         this.next = next;
         this.reads = reads;
         this.sessions = sessions;
-        this.hasOwnQueries = hasOwnQueries;
+        this.replica = replica;
         this.maxQueryBytes = maxQueryBytes;
     }
 
@@ -53,9 +52,10 @@ final class GroupQueries<M> implements RaftService {
     private final class ForOutsider implements RaftService {
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-            return request instanceof ClientRequest.Propose
-                            || request instanceof ClientRequest.Read
-                            || request instanceof ClientRequest.Status
+            if (request instanceof ClientRequest.Propose command) {
+                return next.submit(withoutPrivilege(command));
+            }
+            return request instanceof ClientRequest.Read || request instanceof ClientRequest.Status
                     ? GroupQueries.this.submit(request)
                     : CompletableFuture.completedFuture(
                             new ClientResponse.Denied(
@@ -64,7 +64,14 @@ final class GroupQueries<M> implements RaftService {
 
         @Override
         public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
-            return next.submitAll(commands, responses);
+            return next.submitAll(commands.stream().map(this::withoutPrivilege).toList(), responses);
+        }
+
+        /** Upkeep is exempt from backpressure. Only a state machine with sessions of its own has any. */
+        private ClientRequest.Propose withoutPrivilege(ClientRequest.Propose command) {
+            return command.isUpkeep() && !replica.hasOwnQueries()
+                    ? new ClientRequest.Propose(command.command(), false, command.trace())
+                    : command;
         }
     }
 
@@ -89,7 +96,7 @@ final class GroupQueries<M> implements RaftService {
                         : response;
             });
         }
-        return hasOwnQueries || read.query().length > maxQueryBytes
+        return replica.hasOwnQueries() || read.query().length > maxQueryBytes
                 ? next.submit(request)
                 : serve(read, state -> ask(state, read.query()));
     }
@@ -114,15 +121,17 @@ final class GroupQueries<M> implements RaftService {
                 ? Math.min(read.timeoutMillis(), MAX_CATCH_UP_MILLIS)
                 : read.timeoutMillis();
         CompletableFuture<ClientResponse> ofNode = new CompletableFuture<>();
-        CompletableFuture<byte[]> result = reads.read(function, query -> next.submit(
-                        new ClientRequest.Read(read.consistency(), read.minIndex(), query, timeoutMillis, read.trace()))
-                .thenAccept(response -> {
-                    ofNode.complete(response);
-                    if (!(response instanceof ClientResponse.Answer)) {
-                        throw new NotAppliedException("the node has not served the read");
-                    }
-                }));
-        return result.handle((bytes, failure) -> {
+        Function<M, Result> indexed = state -> new Result(function.apply(state), replica.visibleIndex());
+        CompletableFuture<Result> result = reads.read(
+                indexed, TimeUnit.MILLISECONDS.toNanos(timeoutMillis), query -> next.submit(new ClientRequest.Read(
+                                read.consistency(), read.minIndex(), query, timeoutMillis, read.trace()))
+                        .thenAccept(response -> {
+                            ofNode.complete(response);
+                            if (!(response instanceof ClientResponse.Answer)) {
+                                throw new NotAppliedException("the node has not served the read");
+                            }
+                        }));
+        return result.handle((served, failure) -> {
             ClientResponse response = ofNode.getNow(new ClientResponse.Unavailable("the read failed: " + failure));
             if (!(response instanceof ClientResponse.Answer answer)) {
                 return response;
@@ -132,7 +141,7 @@ final class GroupQueries<M> implements RaftService {
                 return new ClientResponse.Busy(unserved.getMessage());
             }
             return cause == null
-                    ? new ClientResponse.Answer(answer.appliedIndex(), bytes)
+                    ? new ClientResponse.Answer(Math.max(answer.appliedIndex(), served.visibleIndex()), served.bytes())
                     : new ClientResponse.Invalid("the state rejected the query: " + cause);
         });
     }

@@ -5,6 +5,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
@@ -166,7 +167,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     public <R> CompletableFuture<R> read(
             ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
         Objects.requireNonNull(query, "query");
-        return reads.read(query, bytes -> calls.read(consistency, bytes, timeout));
+        return reads.read(query, Durations.toNanos(timeout), bytes -> calls.read(consistency, bytes, timeout));
     }
 
     /**

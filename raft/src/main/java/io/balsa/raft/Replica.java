@@ -54,6 +54,11 @@ record Replica<M>(
         return store.isEmpty() && !(machine instanceof ReplicatedStateMachine);
     }
 
+    /** See {@link DiskMachine#visibleIndex}; 0 for a state in memory, which is never ahead of its node. */
+    long visibleIndex() {
+        return machine instanceof DiskMachine<?> disk ? disk.visibleIndex() : 0;
+    }
+
     Optional<HostedMachine> disk() {
         return store.map(any -> (HostedMachine) machine);
     }

@@ -25,7 +25,7 @@ class FunctionReadsTest {
         List<CompletableFuture<Integer>> results = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             int number = i;
-            results.add(reads.read(state -> state == current ? number : -1, query -> {
+            results.add(reads.read(state -> state == current ? number : -1, Long.MAX_VALUE, query -> {
                 asked.add(query);
                 return served;
             }));

@@ -8,11 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Limits the bytes of answers that the {@link Applier} builds in one turn, so that large reads do not delay committed entries, such as
+ * Limits the bytes and the time of the answers that the {@link Applier} builds in one turn, so that large or slow reads do not delay committed entries, such as
  * keep-alives. Further reads whose index is applied wait here, in order. Guarded by the {@link StateMachineGate}.
  */
 final class ReadBacklog {
     private static final long MAX_ANSWER_BYTES_PER_TURN = 1 << 20;
+    private static final long MAX_NANOS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_READS_PER_TURN = 256;
 
     /** A read with a very short timeout still expects the present answer, so it is executed until it is this late. */
@@ -20,9 +21,11 @@ final class ReadBacklog {
 
     private final Queue<ReadRequest> reads = new ArrayDeque<>();
     private long answerBytes;
+    private long spentNanos;
 
     void beginTurn() {
         answerBytes = 0;
+        spentNanos = 0;
     }
 
     /** @param answer what a query has returned; may be null */
@@ -30,8 +33,17 @@ final class ReadBacklog {
         answerBytes += answer == null ? 0 : answer.length;
     }
 
+    /** @param nanos how long a query has run */
+    void countTime(long nanos) {
+        spentNanos += nanos;
+    }
+
+    private boolean isTurnOver() {
+        return answerBytes >= MAX_ANSWER_BYTES_PER_TURN || spentNanos >= MAX_NANOS_PER_TURN;
+    }
+
     boolean isDeferring() {
-        return answerBytes >= MAX_ANSWER_BYTES_PER_TURN || !reads.isEmpty();
+        return isTurnOver() || !reads.isEmpty();
     }
 
     /** Keeps the read if it may not be executed now. */
@@ -50,7 +62,7 @@ final class ReadBacklog {
      */
     int serve(Clock clock, Consumer<ReadRequest> execute) {
         int count = 0;
-        for (; !reads.isEmpty() && answerBytes < MAX_ANSWER_BYTES_PER_TURN && count < MAX_READS_PER_TURN; count++) {
+        for (; !reads.isEmpty() && !isTurnOver() && count < MAX_READS_PER_TURN; count++) {
             ReadRequest read = reads.remove();
             if (read.isAnswered()) {
                 continue;

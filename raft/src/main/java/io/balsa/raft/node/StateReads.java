@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
@@ -23,6 +24,9 @@ final class StateReads {
     private static final byte[] EMPTY = new byte[0];
 
     private final StateMachine stateMachine;
+    /** Only an application's queries are timed, since Balsa's own take time in proportion to their answers. */
+    private final boolean isTimed;
+
     private final Clock clock;
     private final LongSupplier lastApplied;
     private final TreeSet<ReadRequest> byIndex;
@@ -33,6 +37,7 @@ final class StateReads {
 
     StateReads(StateMachine stateMachine, Clock clock, LongSupplier lastApplied) {
         this.stateMachine = stateMachine;
+        this.isTimed = stateMachine instanceof HostedMachine;
         this.clock = clock;
         this.lastApplied = lastApplied;
         long startNanos = clock.nanoTime();
@@ -124,11 +129,15 @@ final class StateReads {
     /** @return false if it is parked */
     private boolean lookUp(ReadRequest read) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        long beganNanos = isTimed ? clock.nanoTime() : 0;
         try {
             read.ask(stateMachine, this::tellLater, reply);
         } catch (RuntimeException refused) {
             // A query changes nothing, so its failure concerns its client only.
             reply.completeExceptionally(refused);
+        }
+        if (isTimed) {
+            backlog.countTime(clock.nanoTime() - beganNanos);
         }
         read.park(reply);
         for (int i = 0; i < told.size(); i++) {

@@ -69,6 +69,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** The last entry that the node has applied or restored. It is below the position while entries are skipped. */
     private long appliedIndex;
 
+    private volatile long visibleIndex;
+
     /** A sync that is retried can succeed although data was lost. */
     private volatile RuntimeException syncFailure;
 
@@ -83,6 +85,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** The open store, for the thread that applies entries. After an install it is another object. */
     public S store() {
         return store;
+    }
+
+    /** The last entry that a read may have seen so far. The store is ahead of the node during a batch, and after a restart. From any thread. */
+    public long visibleIndex() {
+        return visibleIndex;
     }
 
     public GroupSessions sessions() {
@@ -159,6 +166,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 .or(() -> formerGroup.flatMap(former -> StorePosition.decode(stored, former)))
                 .orElseThrow(() ->
                         unusable("belongs to another group, or position() does not return what apply() was given"));
+        visibleIndex = position.index();
     }
 
     /** Gives a restored store the position at which the new log begins. */
@@ -247,6 +255,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         StorePosition last = StorePosition.of(entries.get(entries.size() - 1));
         byte[][] results = new byte[entries.size()][];
         if (last.index() > position.index()) {
+            visibleIndex = last.index();
             Iterator<byte[]> returned =
                     write(commands, entries.get(0).index(), last).iterator();
             for (int i = 0; i < results.length; i++) {

@@ -9,13 +9,18 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Watcher;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,15 +32,19 @@ class ApplierTest {
     private final RequestTable table = new RequestTable(new Budget("requests", 1_000, 1 << 20));
     private long nowNanos = 12_345;
     private int signals;
-    private final Applier applier = new Applier(
-            machine,
-            0,
-            new SnapshotTaker(Configuration.of(List.of(NodeId.of("n1"))), Optional.empty(), Optional.empty()),
-            proposals,
-            () -> nowNanos,
-            () -> signals++,
-            () -> {});
+    private final Applier applier = applierOf(machine);
     private long lastArrival;
+
+    private Applier applierOf(StateMachine stateMachine) {
+        return new Applier(
+                stateMachine,
+                0,
+                new SnapshotTaker(Configuration.of(List.of(NodeId.of("n1"))), Optional.empty(), Optional.empty()),
+                proposals,
+                () -> nowNanos,
+                () -> signals++,
+                () -> {});
+    }
 
     private ReadRequest read(String query, long atIndex) {
         ReadRequest read = new ReadRequest(bytes(query), atIndex, false, nowNanos + TimeUnit.SECONDS.toNanos(1), table);
@@ -189,6 +198,53 @@ class ApplierTest {
                 .isCompletedWithValueMatching(
                         response -> response instanceof ClientResponse.ReadTimedOut == isLongOverdue);
         assertThat(table.count()).isZero();
+    }
+
+    @Test
+    void slowQueriesOfAnApplicationTakeTurnsAndAreDroppedWhenLongOverdue() {
+        List<Long> executed = new ArrayList<>();
+        HostedMachine slow = new HostedMachine() {
+            @Override
+            public void read(byte[] query, CompletableFuture<byte[]> reply) {
+                executed.add(nowNanos);
+                nowNanos += TimeUnit.MILLISECONDS.toNanos(600);
+                reply.complete(query);
+            }
+
+            @Override
+            public byte[] apply(LogEntry entry) {
+                return machine.apply(entry);
+            }
+
+            @Override
+            public long nextDeadlineMillis() {
+                return NO_DEADLINE;
+            }
+
+            @Override
+            public Snapshot cutSnapshot() {
+                return machine.cutSnapshot();
+            }
+
+            @Override
+            public void restore(InputStream input) throws IOException {
+                machine.restore(input);
+            }
+        };
+        Applier hosting = applierOf(slow);
+        List<ReadRequest> reads =
+                Stream.generate(() -> read("slow", 0)).limit(10).toList();
+        hosting.serve(0, new ArrayList<>(reads));
+        hosting.committed(List.of(add(1, "a")));
+
+        hosting.doWork();
+        assertThat(hosting.lastApplied()).isEqualTo(1);
+        assertThat(executed).hasSize(1);
+        while (hosting.doWork() > 0) {
+            // Until nothing is left.
+        }
+        assertThat(executed).hasSize(4);
+        assertThat(reads.get(9)).isCompletedWithValueMatching(ClientResponse.ReadTimedOut.class::isInstance);
     }
 
     @Test

@@ -19,7 +19,7 @@ class ConcurrentReadsRaceTest extends RaceTest {
                 },
                 Runnable::run,
                 1);
-        FunctionRead<String, String> read = new FunctionRead<>(state -> state);
+        FunctionRead<String, String> read = new FunctionRead<>(state -> state, Long.MAX_VALUE);
         threads.execute(() -> reads.run(read));
         threads.execute(reads::close);
         threads.join();

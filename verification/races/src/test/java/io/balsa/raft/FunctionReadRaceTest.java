@@ -21,6 +21,7 @@ class FunctionReadRaceTest extends RaceTest {
                     }
                     return state;
                 },
+                Long.MAX_VALUE,
                 asked -> {
                     query.set(asked);
                     return response;

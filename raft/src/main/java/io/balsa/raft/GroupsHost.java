@@ -382,7 +382,7 @@ final class GroupsHost implements AutoCloseable {
         return started;
     }
 
-    /** A list of one host needs nobody's consent, so only the catalog keeps it from bootstrapping a second group of this name. */
+    /** A list of one host needs no consent, so only the catalog keeps it from bootstrapping a second group of this name. */
     private void checkNotAlone(String group) {
         if (!settings.joining && settings.listed().size() == 1) {
             driver.catalog.checkNoOtherMembers(group);

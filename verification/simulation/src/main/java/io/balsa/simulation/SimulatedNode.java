@@ -496,8 +496,9 @@ final class SimulatedNode {
                         "session-order",
                         String.format(
                                 Locale.ROOT,
-                                "%s answers from index %d after it answered from %d, asked for %d",
+                                "%s answers a %s read from index %d after it answered from %d, asked for %d",
                                 id,
+                                read.consistency(),
                                 appliedIndex,
                                 shownIndex,
                                 read.minIndex()));

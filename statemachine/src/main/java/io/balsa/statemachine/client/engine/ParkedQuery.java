@@ -201,12 +201,14 @@ public final class ParkedQuery {
         isAtLeader = wantsLeader || engine.parked().avoidsFollowers();
         isIdleRequest = follower != null && engine.parked().areServersCurrent();
         ReadConsistency consistency = isAtLeader ? ReadConsistency.LINEARIZABLE : ReadConsistency.SESSION;
+        // The leader has every index of its own log, and the generation in the query tells it of another log.
+        long lowestIndex = isAtLeader ? 0 : minIndex;
         Duration timeout = Durations.atLeastOneMilli(
                 Duration.ofNanos(Math.min(isIdleRequest ? IDLE_NANOS : pollNanos, restNanos)));
         byte[] bytes = Wire.inGeneration(query, engine.seen().generation());
         trace.execute(() -> call = follower == null
-                ? client.await(consistency, minIndex, bytes, timeout)
-                : client.watch(consistency, minIndex, bytes, timeout, this::push));
+                ? client.await(consistency, lowestIndex, bytes, timeout)
+                : client.watch(consistency, lowestIndex, bytes, timeout, this::push));
         CompletableFuture<Optional<ClientResponse.Answer>> sent = call;
         engine.loop().when(sent, (response, failure) -> {
             if (call == sent) {

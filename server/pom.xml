@@ -162,6 +162,13 @@
       <artifactId>balsa-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Released servers need it, and tests compile them from the history. -->
+    <dependency>
+      <groupId>org.jctools</groupId>
+      <artifactId>jctools-core</artifactId>
+      <version>4.0.7</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>

@@ -12,8 +12,10 @@ import io.balsa.simulation.Violation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,14 +94,19 @@ class SimulateCommandTest {
     }
 
     @Test
-    void historiesAreWrittenForOtherCheckers() {
+    void historiesAreWrittenForOtherCheckers() throws IOException {
         Cli.run("simulate", "--seeds", "2", "--from", "7", "--histories", directory.toString())
                 .succeeded();
-        for (String seed : List.of("seed-7-", "seed-8-")) {
-            for (String model : List.of("kv", "lock")) {
-                Path file = directory.resolve(seed + model + ".jsonl");
-                Cli.Result verdict = Cli.run("history", "check", "--model", model, file.toString());
-                assertThat(verdict.out()).startsWith(file + ": linearizable as " + model);
+        assertThat(directory).isDirectoryContaining("glob:**seed-7-*").isDirectoryContaining("glob:**seed-8-*");
+        for (String model : List.of("kv", "lock")) {
+            // A seed whose clients got no answer of one model has no such file.
+            try (DirectoryStream<Path> histories = Files.newDirectoryStream(directory, "seed-?-" + model + ".jsonl")) {
+                List<Path> files = new ArrayList<>();
+                histories.forEach(files::add);
+                assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(
+                                Cli.run("history", "check", "--model", model, file.toString())
+                                        .out())
+                        .startsWith(file + ": linearizable as " + model));
             }
         }
 

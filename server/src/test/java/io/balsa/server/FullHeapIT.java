@@ -8,6 +8,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.RequestException;
+import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.session.KeyValueCache;
@@ -37,8 +38,52 @@ class FullHeapIT {
             }
             cluster.put("setting/last", "seen");
 
-            assertThat(application.awaitEnd().succeeded())
+            Cli.Result ended = application.awaitEnd();
+            assertThat(ended.succeeded())
+                    .as(ended.err())
                     .contains("the cache follows", "the lock is renewed", "the lease agrees");
+        }
+    }
+
+    /** A class whose static initializer meets a full heap is unusable from then on. */
+    @Test
+    void backgroundWorkRunsNoStaticInitializer() {
+        try (JarCluster cluster = JarCluster.start(directory, 1);
+                JarProcess application = JarProcess.startClass(
+                        directory, List.of("-Xlog:class+init:stdout:none"), Idle.class, List.of(cluster.addresses()))) {
+            application.awaitLine("ready"::equals);
+            cluster.put("setting/last", "seen");
+
+            assertThat(application
+                            .awaitEnd()
+                            .succeeded()
+                            .lines()
+                            .dropWhile(line -> !line.equals("ready"))
+                            .takeWhile(line -> !line.equals("done"))
+                            .filter(line -> line.contains("Initializing '")))
+                    .isNotEmpty()
+                    .filteredOn(line ->
+                            line.contains("'io/balsa/") && !line.contains("(no method)") && !line.contains("$$Lambda"))
+                    .isEmpty();
+        }
+    }
+
+    /** Holds a lock and a cache until the lock has been renewed twice, and the cache has seen a change. */
+    public static final class Idle {
+        private Idle() {}
+
+        public static void main(String[] arguments) {
+            try (Session session = Session.connect(arguments[0], Application.options());
+                    DistributedLock locks = NativeLock.on(session, LockOptions.renewing());
+                    KeyValueCache cache = KeyValueCache.open(session.keyValues(), "setting/", JarProcess.PATIENCE);
+                    LockLease lease = locks.acquire("job", Application.TTL, Duration.ZERO)) {
+                long before = locks.metrics().renewals();
+                System.out.println("ready");
+                await().atMost(JarProcess.PATIENCE)
+                        .until(() -> cache.get("last").isPresent()
+                                && (locks.metrics().renewals() > before + 1 || !lease.isValid()));
+                System.out.println("done");
+            }
         }
     }
 
@@ -52,13 +97,16 @@ class FullHeapIT {
 
         private Application() {}
 
-        public static void main(String[] arguments) throws InterruptedException {
-            SessionOptions options = SessionOptions.builder()
+        static SessionOptions options() {
+            return SessionOptions.builder()
                     .ttl(TTL)
                     .openTimeout(JarProcess.PATIENCE)
                     .requestTimeout(JarProcess.PATIENCE)
                     .build();
-            try (Session session = Session.connect(arguments[0], options);
+        }
+
+        public static void main(String[] arguments) throws InterruptedException {
+            try (Session session = Session.connect(arguments[0], options());
                     DistributedLock locks = NativeLock.on(session, LockOptions.renewing());
                     KeyValueCache cache = KeyValueCache.open(session.keyValues(), "setting/", JarProcess.PATIENCE)) {
                 LockLease lease = locks.acquire("job", TTL, Duration.ZERO);

@@ -27,6 +27,22 @@ public final class FullHeap {
         LockSupport.parkNanos(0);
     }
 
+    /**
+     * Initializes classes, and those nested in them, that background work may be the first to use. If a static initializer meets a full heap, the
+     * JVM never runs it again, and each later use of its class fails.
+     */
+    public static void prepare(Class<?>... types) {
+        for (Class<?> type : types) {
+            for (Class<?> member : type.getNestMembers()) {
+                try {
+                    Class.forName(member.getName(), true, member.getClassLoader());
+                } catch (ClassNotFoundException impossible) {
+                    throw new AssertionError(member + " is loaded", impossible);
+                }
+            }
+        }
+    }
+
     /** Returns when the heap has capacity again, or at once after any other failure. */
     public static void outlast(Throwable failure) {
         boolean isFull = failure instanceof OutOfMemoryError;

@@ -12,11 +12,14 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.RequestTrace;
@@ -34,6 +37,16 @@ import java.util.Optional;
  * Converts requests of clients and their responses to Protobuf and back. Refuses messages that a correct client or server never sends.
  */
 public final class ClientCodec {
+    static {
+        // A client asks for the status, and hears of other leaders, only when a server fails.
+        FullHeap.prepare(
+                ClientRequestFrame.class,
+                ClientResponseFrame.class,
+                Configuration.class,
+                MemoryUse.class,
+                MemoryBudget.class);
+    }
+
     private ClientCodec() {}
 
     /** The bytes of a request, without a length. */

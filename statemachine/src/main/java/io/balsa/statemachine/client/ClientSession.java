@@ -4,6 +4,7 @@ import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Engine;
@@ -127,6 +128,7 @@ public final class ClientSession implements Session {
             SessionOptions options,
             SessionRuntime runtime,
             UnaryOperator<String> explanation) {
+        FullHeap.prepare(BackgroundClasses.class);
         if (options.opensInBackground()) {
             return notYetOpen(client, closeClient, options, runtime, explanation, false);
         }

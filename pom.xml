@@ -84,8 +84,8 @@
     <!-- The clients of other lock services: optional dependencies of lock. -->
     <curator.version>5.9.0</curator.version>
     <jackson-core.version>2.23.1</jackson-core.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <resilience4j.version>2.3.0</resilience4j.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <resilience4j.version>2.4.0</resilience4j.version>
     <consul-client.version>1.12.1</consul-client.version>
     <!-- The starter is compiled against the oldest Spring Boot that it supports, and what Boot 4 moved elsewhere against that. -->
     <spring-boot.version>3.5.16</spring-boot.version>

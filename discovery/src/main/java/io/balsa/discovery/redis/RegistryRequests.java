@@ -97,6 +97,8 @@ final class RegistryRequests {
                         : withRest(what, range, first.entries()).thenApply(all -> new Listing(first.state(), all)));
     }
 
+    // Lettuce 6, which Spring Boot 3.5 manages, lacks the replacement.
+    @SuppressWarnings("deprecation")
     private Sender<List<String>> entries(Range<String> range) {
         return (commands, isWhole) -> commands.zrangebylex(keys.instances(), range, Limit.create(0, MOST_AT_ONCE));
     }

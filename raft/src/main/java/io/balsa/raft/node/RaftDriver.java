@@ -1,7 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Input;
@@ -23,18 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.MutableLong;
 
 /**
- * Runs the Raft core, which no other class calls. It turns time, messages and requests into inputs of the core, and carries out the
+ * Runs the Raft core, which no other thread calls. It turns time, messages and requests into inputs of the core, and carries out the
  * resulting {@link Ready} in the order that it demands. It sleeps until something arrives or a timeout of the core is due.
  */
 final class RaftDriver implements Task {
@@ -72,18 +67,6 @@ final class RaftDriver implements Task {
     /** How many election timeouts a leader's disk may hang before it lets others lead. */
     private static final int DISK_TIMEOUTS = 4;
 
-    private static final long CLOCK_REQUEST = 0;
-
-    private static final ClientResponse TOO_MUCH_UNCOMMITTED =
-            new ClientResponse.Busy("too many bytes wait for a majority of the servers (maxUncommittedBytes)");
-    private static final ClientResponse LEADERSHIP_MOVES =
-            new ClientResponse.Busy("the leader hands its leadership to another server");
-    private static final ClientResponse TOO_MANY_READS =
-            new ClientResponse.Busy("too many reads wait for the leader's confirmation (maxPendingReads)");
-
-    /** The same as in the core, which delays entries too. */
-    private static final long GATHERING_NANOS = CoreOptions.USUAL_GATHERING_MILLIS * NANOS_PER_MILLI;
-
     private final NodeId self;
     private final RaftCore core;
     private final HardStateWriter hardStates;
@@ -98,11 +81,9 @@ final class RaftDriver implements Task {
     private final ReadLease lease;
     private final MembershipWatch membership;
     private final Consumer<Ready.RoleChange> onRoleChange;
-    private final Supplier<ClientResponse> notLeader;
 
     private final Mailbox<PeerEvent> peers;
-    /** Bounded by {@link RequestTable}. */
-    private final Queue<Request> clients = new ConcurrentLinkedQueue<>();
+    private final DriverRequests clients;
 
     private final Signal wakeup;
 
@@ -116,10 +97,6 @@ final class RaftDriver implements Task {
     /** Null for a node that never sleeps. */
     private final Quiescence quiescence;
 
-    private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
-    private final MutableLong lastRequestId = new MutableLong(CLOCK_REQUEST);
-    private final ProposalBatcher proposals;
-    private final ReadBatcher reads;
     /** Waits for its term and vote to be saved; null if none does. The core gets no input meanwhile, as in any pause. */
     private Ready suspended;
 
@@ -185,7 +162,6 @@ final class RaftDriver implements Task {
         this.clock = parts.clock();
         this.lease = parts.lease();
         this.membership = parts.membership();
-        this.notLeader = notLeader;
         this.onRoleChange = onRoleChange;
         this.peers = new Mailbox<>(options.inboxCapacity(), inboxBytes, PeerEvent::bytes, wakeup);
         this.wakeup = wakeup;
@@ -197,9 +173,7 @@ final class RaftDriver implements Task {
                 .map(replica -> new Quiescence(self, core, time, replica, options.electionTimeout(), wakeup))
                 .orElse(null);
         this.observed = observe();
-        this.proposals =
-                new ProposalBatcher(core, parts.appendedProposals(), new ProposalDelay(GATHERING_NANOS), lastRequestId);
-        this.reads = new ReadBatcher(core, applier, lastRequestId, clock.nanoTime());
+        this.clients = new DriverRequests(parts, backpressure, notLeader);
         this.clockEntryNanos = clock.nanoTime() - CLOCK_ENTRY_NANOS;
         this.addressesNanos = clock.nanoTime();
     }
@@ -277,7 +251,7 @@ final class RaftDriver implements Task {
         work += stepReports();
         work += stepPeers();
         if (!core.isInDoubt()) {
-            work += stepClients();
+            work += clients.step(MAX_EVENTS_PER_TURN, this::tick);
         }
         proposeClockEntryWhenDue();
         correctAddressesWhenDue();
@@ -306,8 +280,7 @@ final class RaftDriver implements Task {
     }
 
     private boolean sleeps() {
-        return quiescence != null
-                && quiescence.sleeps(lease.takeUsed() || barred || !handedOver.isEmpty() || !reads.isEmpty());
+        return quiescence != null && quiescence.sleeps(lease.takeUsed() || barred || clients.isAnyInCore());
     }
 
     @Override
@@ -317,7 +290,7 @@ final class RaftDriver implements Task {
         }
         long now = clock.nanoTime();
         long untilTick = time.tickedNanos() + NANOS_PER_MILLI * untilWork() - now;
-        long untilProposal = core.isInDoubt() ? Long.MAX_VALUE : proposals.nanosUntilGathered(now);
+        long untilProposal = core.isInDoubt() ? Long.MAX_VALUE : clients.nanosUntilGathered(now);
         long untilLook = barred ? MembershipWatch.LOOK_NANOS : Long.MAX_VALUE;
         long idle = Math.max(1, Math.min(untilLook, Math.min(untilTick, untilProposal)));
         time.rests(now, idle);
@@ -379,7 +352,7 @@ final class RaftDriver implements Task {
             pauses.tell(TimeUnit.MILLISECONDS.toNanos(tick.pausedMillis()));
         }
         snapshots.ifPresent(transfer -> transfer.setPaused(isDiskStalled()));
-        reads.endOverdue(time.tickedNanos());
+        clients.endOverdueReads(time.tickedNanos());
         promise.update(time.tickedNanos());
         return 1;
     }
@@ -446,44 +419,6 @@ final class RaftDriver implements Task {
         }
     }
 
-    private int stepClients() {
-        int work = 0;
-        long now = clock.nanoTime();
-        Request request;
-        while (work < MAX_EVENTS_PER_TURN && (request = clients.poll()) != null) {
-            work += request.count();
-            if (request instanceof ReadRequest read) {
-                reads.add(read);
-                continue;
-            }
-            if (request instanceof Proposal proposal) {
-                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : backpressure.rejection();
-                if (rejection.isPresent()) {
-                    proposal.answer(rejection.get());
-                } else {
-                    proposals.add(proposal, now);
-                }
-                continue;
-            }
-            AdminRequest administration = (AdminRequest) request;
-            if (core.role() == Role.LEADER && !administration.isCheckedIn(core.term())) {
-                // It came before this election, so it was not compared with what the transport knows in this term.
-                request.answer(notLeader.get());
-                continue;
-            }
-            if (!request.handOver()) {
-                continue;
-            }
-            proposals.propose(now);
-            long requestId = ++lastRequestId.value;
-            handedOver.put(requestId, request);
-            core.step(administration.input(requestId));
-        }
-        proposals.proposeWhenGathered(now);
-        reads.ask(this::tick);
-        return work;
-    }
-
     /**
      * Proposes an entry that only carries the time, when a deadline of the state machine is due. Other entries that are under way carry the
      * time too. Without this rule, an idle log without a quorum would grow.
@@ -497,7 +432,7 @@ final class RaftDriver implements Task {
         long now = clock.nanoTime();
         if (now - clockEntryNanos >= CLOCK_ENTRY_NANOS) {
             clockEntryNanos = now;
-            core.step(new Input.Propose(CLOCK_REQUEST, EntryType.CLOCK, new byte[0]));
+            core.step(new Input.Propose(DriverRequests.NO_REQUEST, EntryType.CLOCK, new byte[0]));
         }
     }
 
@@ -526,13 +461,11 @@ final class RaftDriver implements Task {
         if (ready.snapshots().compactBelow() > 0) {
             logWriter.compactBelow(ready.snapshots().compactBelow());
         }
-        proposals.settle(ready.proposals(), (refused, requestId) -> handedOver.put(requestId, refused));
-        ready.refusals().forEach(this::refuse);
-        ready.outcomes().forEach(this::answer);
+        clients.settle(ready);
         if (!ready.committed().isEmpty()) {
             applier.committed(ready.committed());
         }
-        ready.reads().forEach(reads::confirmed);
+        clients.confirmReads(ready);
         meet();
         ready.roleChange().ifPresent(this::changeRole);
         snapshots.ifPresent(transfer -> transfer.carryOut(ready.snapshots()));
@@ -555,39 +488,6 @@ final class RaftDriver implements Task {
             unsettled = false;
             snapshots.ifPresent(SnapshotTransfer::settled);
         }
-    }
-
-    private void answer(Ready.Outcome outcome) {
-        Request request = handedOver.remove(outcome.requestId());
-        if (request != null) {
-            request.answer(meaningOf(outcome.result()));
-        }
-    }
-
-    private void refuse(Ready.Refusal refusal) {
-        Request request = handedOver.remove(refusal.requestId());
-        if (request == null) {
-            reads.refused(refusal.requestId(), () -> meaningOf(refusal, TOO_MANY_READS));
-        } else {
-            request.answer(meaningOf(refusal, core.hasTooMuchUncommitted() ? TOO_MUCH_UNCOMMITTED : LEADERSHIP_MOVES));
-        }
-    }
-
-    private ClientResponse meaningOf(Ready.Refusal refusal, ClientResponse busy) {
-        return switch (refusal.reason()) {
-            case NOT_LEADER -> notLeader.get();
-            case BUSY -> busy;
-            case NOT_YET -> new ClientResponse.Refused(true, refusal.detail());
-            case INVALID -> new ClientResponse.Refused(false, refusal.detail());
-        };
-    }
-
-    private static ClientResponse meaningOf(Ready.Outcome.Result result) {
-        return switch (result) {
-            case DONE -> new ClientResponse.Done();
-            case TIMED_OUT -> new ClientResponse.TransferTimedOut();
-            case UNKNOWN -> new ClientResponse.Unknown("leadership changed before it was done");
-        };
     }
 
     private void meet() {
@@ -645,7 +545,7 @@ final class RaftDriver implements Task {
      */
     private void observeChanges() {
         lease.observe(core, time.tickedNanos());
-        proposals.observeTraced();
+        clients.observeTraced();
         entryBytes.lazySet(core.heldBytes());
         Observed now = observe();
         // It is mostly the same configuration, which Objects.equals sees without comparing members.

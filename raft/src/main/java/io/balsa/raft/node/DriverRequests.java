@@ -1,0 +1,166 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.CoreOptions;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Clock;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.MutableLong;
+
+/**
+ * Passes proposals, linearizable reads and administrators' requests to the core, and answers those that it refuses or ends. Only {@link #offer}
+ * may be called off the driver's thread.
+ */
+final class DriverRequests {
+    /** The id of an input that has no caller. */
+    static final long NO_REQUEST = 0;
+
+    private static final ClientResponse TOO_MUCH_UNCOMMITTED =
+            new ClientResponse.Busy("too many bytes wait for a majority of the servers (maxUncommittedBytes)");
+    private static final ClientResponse LEADERSHIP_MOVES =
+            new ClientResponse.Busy("the leader hands its leadership to another server");
+    private static final ClientResponse TOO_MANY_READS =
+            new ClientResponse.Busy("too many reads wait for the leader's confirmation (maxPendingReads)");
+
+    /** The same as in the core, which delays entries too. */
+    private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(CoreOptions.USUAL_GATHERING_MILLIS);
+
+    private final RaftCore core;
+    private final Clock clock;
+    private final Backpressure backpressure;
+    private final Supplier<ClientResponse> notLeader;
+    /** Bounded by {@link RequestTable}. */
+    private final Queue<Request> queue = new ConcurrentLinkedQueue<>();
+
+    private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
+    private final MutableLong lastRequestId = new MutableLong(NO_REQUEST);
+    private final ProposalBatcher proposals;
+    private final ReadBatcher reads;
+
+    /** @param notLeader makes the answer to requests that need the leader */
+    DriverRequests(RaftDriver.Parts parts, Backpressure backpressure, Supplier<ClientResponse> notLeader) {
+        this.core = parts.core();
+        this.clock = parts.clock();
+        this.backpressure = backpressure;
+        this.notLeader = notLeader;
+        this.proposals =
+                new ProposalBatcher(core, parts.appendedProposals(), new ProposalDelay(GATHERING_NANOS), lastRequestId);
+        this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
+    }
+
+    void offer(Request request) {
+        queue.offer(request);
+    }
+
+    /**
+     * Takes queued requests, and returns their number.
+     *
+     * @param tick tells the core the time, before it is asked to confirm reads
+     */
+    int step(int most, Runnable tick) {
+        int work = 0;
+        long now = clock.nanoTime();
+        Request request;
+        while (work < most && (request = queue.poll()) != null) {
+            work += request.count();
+            if (request instanceof ReadRequest read) {
+                reads.add(read);
+                continue;
+            }
+            if (request instanceof Proposal proposal) {
+                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : backpressure.rejection();
+                if (rejection.isPresent()) {
+                    proposal.answer(rejection.get());
+                } else {
+                    proposals.add(proposal, now);
+                }
+                continue;
+            }
+            AdminRequest administration = (AdminRequest) request;
+            if (core.role() == Role.LEADER && !administration.isCheckedIn(core.term())) {
+                // It came before this election, so it was not compared with what the transport knows in this term.
+                request.answer(notLeader.get());
+                continue;
+            }
+            if (!request.handOver()) {
+                continue;
+            }
+            proposals.propose(now);
+            long requestId = ++lastRequestId.value;
+            handedOver.put(requestId, request);
+            core.step(administration.input(requestId));
+        }
+        proposals.proposeWhenGathered(now);
+        reads.ask(tick);
+        return work;
+    }
+
+    /** Notes the proposals that the core has appended, and answers the requests that it has refused or ended. */
+    void settle(Ready ready) {
+        proposals.settle(ready.proposals(), (refused, requestId) -> handedOver.put(requestId, refused));
+        ready.refusals().forEach(this::refuse);
+        ready.outcomes().forEach(this::answer);
+    }
+
+    /** Call it after the applier has the committed entries of this {@link Ready}. */
+    void confirmReads(Ready ready) {
+        ready.reads().forEach(reads::confirmed);
+    }
+
+    void endOverdueReads(long nowNanos) {
+        reads.endOverdue(nowNanos);
+    }
+
+    /** Whether a read or an administrator's request waits for the core. */
+    boolean isAnyInCore() {
+        return !handedOver.isEmpty() || !reads.isEmpty();
+    }
+
+    long nanosUntilGathered(long nowNanos) {
+        return proposals.nanosUntilGathered(nowNanos);
+    }
+
+    void observeTraced() {
+        proposals.observeTraced();
+    }
+
+    private void answer(Ready.Outcome outcome) {
+        Request request = handedOver.remove(outcome.requestId());
+        if (request != null) {
+            request.answer(meaningOf(outcome.result()));
+        }
+    }
+
+    private void refuse(Ready.Refusal refusal) {
+        Request request = handedOver.remove(refusal.requestId());
+        if (request == null) {
+            reads.refused(refusal.requestId(), () -> meaningOf(refusal, TOO_MANY_READS));
+        } else {
+            request.answer(meaningOf(refusal, core.hasTooMuchUncommitted() ? TOO_MUCH_UNCOMMITTED : LEADERSHIP_MOVES));
+        }
+    }
+
+    private ClientResponse meaningOf(Ready.Refusal refusal, ClientResponse busy) {
+        return switch (refusal.reason()) {
+            case NOT_LEADER -> notLeader.get();
+            case BUSY -> busy;
+            case NOT_YET -> new ClientResponse.Refused(true, refusal.detail());
+            case INVALID -> new ClientResponse.Refused(false, refusal.detail());
+        };
+    }
+
+    private static ClientResponse meaningOf(Ready.Outcome.Result result) {
+        return switch (result) {
+            case DONE -> new ClientResponse.Done();
+            case TIMED_OUT -> new ClientResponse.TransferTimedOut();
+            case UNKNOWN -> new ClientResponse.Unknown("leadership changed before it was done");
+        };
+    }
+}

@@ -44,12 +44,21 @@ final class ConcurrentReads<M> implements AutoCloseable {
 
     /** Runs a function whose consistency the node has confirmed. A later state is as good, since the store holds only committed commands. */
     void run(FunctionRead<M, ?> read) {
+        submit(read, answers);
+    }
+
+    /** Like {@link #run}, and completes the read on the thread that has run it. */
+    void runForConnection(FunctionRead<M, ?> read) {
+        submit(read, Runnable::run);
+    }
+
+    private void submit(FunctionRead<M, ?> read, Executor completion) {
         try {
             threads.execute(() -> {
                 try {
-                    complete(read, runNow(read));
+                    complete(read, runNow(read), completion);
                 } catch (OutOfMemoryError failure) {
-                    complete(read, failure);
+                    complete(read, failure, completion);
                 }
             });
         } catch (RejectedExecutionException rejected) {
@@ -72,9 +81,9 @@ final class ConcurrentReads<M> implements AutoCloseable {
         return new NotAppliedException("the read was not served: the node was closed");
     }
 
-    private void complete(FunctionRead<M, ?> read, Throwable failure) {
+    private static void complete(FunctionRead<?, ?> read, Throwable failure, Executor completion) {
         try {
-            answers.execute(() -> read.complete(failure));
+            completion.execute(() -> read.complete(failure));
         } catch (RejectedExecutionException hasEnded) {
             read.complete(failure);
         }

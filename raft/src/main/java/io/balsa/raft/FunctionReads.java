@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -69,8 +70,20 @@ final class FunctionReads<M> {
      */
     <R> CompletableFuture<R> read(
             Function<? super M, ? extends R> function, long timeoutNanos, Function<byte[], CompletableFuture<?>> ask) {
+        return start(new FunctionRead<>(function, timeoutNanos), ask, ConcurrentReads::run);
+    }
+
+    /** Like {@link #read}, for a response to a client. No application code follows, so it does not wait for the application's executor. */
+    <R> CompletableFuture<R> readForConnection(
+            Function<? super M, ? extends R> function, long timeoutNanos, Function<byte[], CompletableFuture<?>> ask) {
+        return start(new FunctionRead<>(function, timeoutNanos), ask, ConcurrentReads::runForConnection);
+    }
+
+    private <R> CompletableFuture<R> start(
+            FunctionRead<M, R> read,
+            Function<byte[], CompletableFuture<?>> ask,
+            BiConsumer<ConcurrentReads<M>, FunctionRead<M, R>> runBeside) {
         Query query = new Query(mark.clone());
-        FunctionRead<M, R> read = new FunctionRead<>(function, timeoutNanos);
         ConcurrentReads<M> beside = concurrent;
         if (beside == null) {
             reads.put(query, read);
@@ -80,7 +93,7 @@ final class FunctionReads<M> {
             if (beside == null || failure != null) {
                 read.complete(failure);
             } else {
-                beside.run(read);
+                runBeside.accept(beside, read);
             }
         });
         return read.result();

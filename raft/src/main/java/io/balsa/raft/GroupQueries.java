@@ -120,11 +120,13 @@ final class GroupQueries<M> implements RaftService {
         long timeoutMillis = read.consistency() == ReadConsistency.SESSION
                 ? Math.min(read.timeoutMillis(), MAX_CATCH_UP_MILLIS)
                 : read.timeoutMillis();
+        // Without a leader, a restarted node does not replay up to the index that its store has, and has already named.
+        long minIndex = read.minIndex() <= replica.openedIndex() ? 0 : read.minIndex();
         CompletableFuture<ClientResponse> ofNode = new CompletableFuture<>();
         Function<M, Result> indexed = state -> new Result(function.apply(state), replica.visibleIndex());
-        CompletableFuture<Result> result = reads.read(
+        CompletableFuture<Result> result = reads.readForConnection(
                 indexed, TimeUnit.MILLISECONDS.toNanos(timeoutMillis), query -> next.submit(new ClientRequest.Read(
-                                read.consistency(), read.minIndex(), query, timeoutMillis, read.trace()))
+                                read.consistency(), minIndex, query, timeoutMillis, read.trace()))
                         .thenAccept(response -> {
                             ofNode.complete(response);
                             if (!(response instanceof ClientResponse.Answer)) {

@@ -59,6 +59,11 @@ record Replica<M>(
         return machine instanceof DiskMachine<?> disk ? disk.visibleIndex() : 0;
     }
 
+    /** See {@link DiskMachine#openedIndex}; 0 for a state in memory. */
+    long openedIndex() {
+        return machine instanceof DiskMachine<?> disk ? disk.openedIndex() : 0;
+    }
+
     Optional<HostedMachine> disk() {
         return store.map(any -> (HostedMachine) machine);
     }

@@ -15,7 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +66,7 @@ class GroupQueriesTest extends GroupFixture {
         RaftGroup<Store> group =
                 start(members.builder("n1", data).diskState(directory -> new Store(directory, isConcurrent)));
         group.awaitReady(TIMEOUT);
-        member = connect();
+        member = connect(members);
         get(propose("first"));
         return group;
     }
@@ -77,10 +82,10 @@ class GroupQueriesTest extends GroupFixture {
         return gate;
     }
 
-    private NettyRaftService connect() {
+    private NettyRaftService connect(Members group) {
         NetworkThreads threads = NetworkThreads.create("test", 1);
         NettyRaftService service = new NettyRaftService(
-                HostAndPort.parse(members.addresses.get("n1")),
+                HostAndPort.parse(group.addresses.get("n1")),
                 "raft-group",
                 "only",
                 GroupCalls.LIMITS,
@@ -124,5 +129,42 @@ class GroupQueriesTest extends GroupFixture {
         holdBatch();
         ClientResponse.Answer answer = (ClientResponse.Answer) get(member.submit(query()));
         assertThat(answer.appliedIndex()).isEqualTo(group.status().commitIndex());
+    }
+
+    @Test
+    void anAnswerDoesNotWaitForTheExecutorOfTheApplication() throws Exception {
+        ExecutorService executor = Executors.newSingleThreadExecutor();
+        start(members.builder("n1", data).executor(executor).diskState(directory -> new Store(directory, true)))
+                .awaitReady(TIMEOUT);
+        member = connect(members);
+        open.add(executor::shutdown);
+        CountDownLatch gate = newGate();
+        Future<?> unused = executor.submit(() -> gate.await(1, TimeUnit.DAYS));
+
+        assertThat(get(member.submit(query()))).isInstanceOf(ClientResponse.Answer.class);
+    }
+
+    @Test
+    void aRestartedMemberServesTheIndexOfItsStoreWithoutALeader() throws Exception {
+        Members pair = new Members("n1", "n2");
+        Function<String, RaftGroup<Store>> starter =
+                id -> start(pair.withoutHandover(id, data).diskState(directory -> new Store(directory, true)));
+        RaftGroup<Store> first = starter.apply("n1");
+        get(opened);
+        RaftGroup<Store> second = starter.apply("n2");
+        first.awaitReady(TIMEOUT);
+        get(first.propose(command("first")));
+        await(() -> opened.join().words.contains("first"));
+        second.close();
+        first.close();
+        opened.join().sync();
+
+        starter.apply("n1");
+        member = connect(pair);
+        long index = ((ClientResponse.Answer) get(member.submit(query()))).appliedIndex();
+        assertThat(index).isPositive();
+        assertThat(get(member.submit(
+                        new ClientRequest.Read(ReadConsistency.SESSION, index, new byte[1], TIMEOUT.toMillis()))))
+                .isInstanceOf(ClientResponse.Answer.class);
     }
 }

@@ -70,6 +70,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     private long appliedIndex;
 
     private volatile long visibleIndex;
+    private volatile long openedIndex;
 
     /** A sync that is retried can succeed although data was lost. */
     private volatile RuntimeException syncFailure;
@@ -90,6 +91,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** The last entry that a read may have seen so far. The store is ahead of the node during a batch, and after a restart. From any thread. */
     public long visibleIndex() {
         return visibleIndex;
+    }
+
+    /** The store's position when the node started. Every read sees at least this entry, also before the node has replayed it. From any thread. */
+    public long openedIndex() {
+        return openedIndex;
     }
 
     public GroupSessions sessions() {
@@ -148,6 +154,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             verifyPosition(log, marked);
             marked.filter(snapshot -> snapshot.index() > position.index())
                     .ifPresent(snapshot -> replayUpTo(snapshot, log));
+            openedIndex = position.index();
             return snapshots;
         } catch (RuntimeException failure) {
             try {

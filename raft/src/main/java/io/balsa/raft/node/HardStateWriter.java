@@ -21,6 +21,8 @@ final class HardStateWriter {
     /** Always completes normally: with the failure, or with null. */
     private CompletableFuture<Throwable> saving = CompletableFuture.completedFuture(null);
 
+    private volatile boolean isAbandoned;
+
     /** @param driver signalled when a save is complete */
     HardStateWriter(HardStateStorage storage, Executor executor, Signal driver) {
         this.storage = storage;
@@ -32,6 +34,10 @@ final class HardStateWriter {
     void save(HardState state) {
         CompletableFuture<Throwable> outcome = new CompletableFuture<>();
         executor.execute(() -> {
+            if (isAbandoned) {
+                // It stays in flight, so that a driver that still runs sends nothing that depends on it.
+                return;
+            }
             try {
                 storage.save(state);
                 outcome.complete(null);
@@ -56,6 +62,11 @@ final class HardStateWriter {
             throw (RuntimeException) failure;
         }
         return false;
+    }
+
+    /** Drops a save that is still queued, since another node may open the directory next. From any thread. */
+    void abandon() {
+        isAbandoned = true;
     }
 
     /** Waits for the save in flight, so that the directory can be unlocked or erased. From any thread, once the driver has ended. */

@@ -405,6 +405,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 closeQuietly("hard state", description.hardStates);
                 description.snapshots.ifPresent(storage -> closeQuietly("snapshots", storage));
             } else {
+                driver.hardStates().abandon();
                 // Closing a file under a thread that still writes to it could do more harm than leaving it open.
                 LOG.warn("node {}: a thread does not end; its storage is left open", id);
             }

@@ -303,6 +303,16 @@ class RaftDriverTest {
     }
 
     @Test
+    void anAbandonedSaveWritesNothingAndGrantsNoVote() {
+        Runnable save = voteOnAnotherThread();
+        driver.hardStates().abandon();
+        save.run();
+        live(10_000);
+        assertThat(hardState.load().term()).isZero();
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
     void aSaveThatFailsOnAnotherThreadHaltsTheDriver() {
         Runnable save = voteOnAnotherThread();
         hardState.failWith(new StorageException("the disk is full"));

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The real threads of an instance: a timer, a pool for callbacks that grows when they block, and a thread per worker. Idle threads exit. */
@@ -19,15 +20,22 @@ public final class PartitionThreads implements Host {
     /** A revocation's timeout runs while its callback is queued. So many threads work off 10,000 callbacks in time, even if none is slow enough to add one. */
     private static final int CALLBACK_THREADS = 32;
 
+    private static final long INTERRUPT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final ClientMachine machine;
     private final ThreadTimer timer;
     private final Executor callbacks;
+
+    /** The interrupt of a thread in a channel closes that channel, and so waits for a disk that hangs. That must hold up nothing else. */
+    private final Executor interrupts;
+
     private final Set<Thread> calling = ConcurrentHashMap.newKeySet();
 
     public PartitionThreads(ClientMachine machine, String group) {
         this.machine = machine;
         this.timer = machine.leaseTimer("balsa-partition-timer-" + group);
         this.callbacks = machine.workOn(new ApplicationThreads("balsa-partition-" + group, CALLBACK_THREADS));
+        this.interrupts = new ApplicationThreads("balsa-partition-interrupts-" + group);
     }
 
     /** Whether the current thread is in a worker or a listener. */
@@ -61,7 +69,7 @@ public final class PartitionThreads implements Host {
             } else {
                 callbacks.execute(task);
             }
-        } catch (OutOfMemoryError noThread) {
+        } catch (OutOfMemoryError | InternalError noThread) {
             timer.schedule(0, () -> done.accept(Optional.of(noThread)));
             call.returned.complete(null);
         }
@@ -105,8 +113,11 @@ public final class PartitionThreads implements Host {
         @Override
         public void interrupt() {
             isInterrupted = true;
-            // The interrupt of a thread in a channel closes that channel, and so waits for a disk that hangs.
-            ApplicationThreads.shared().execute(this::deliverInterrupt);
+            try {
+                interrupts.execute(this::deliverInterrupt);
+            } catch (OutOfMemoryError | InternalError noThread) {
+                timer.schedule(INTERRUPT_RETRY_NANOS, this::interrupt);
+            }
         }
 
         private synchronized void deliverInterrupt() {

@@ -445,13 +445,13 @@ final class BackendLease implements LockLease {
         }
         try {
             stopTimersAndCount(reason);
-        } catch (OutOfMemoryError full) {
+        } catch (OutOfMemoryError | InternalError full) {
             FullHeap.outlast(full);
         }
         for (int i = 0; i < told.size(); i++) {
             try {
                 call(told.get(i).action);
-            } catch (OutOfMemoryError full) {
+            } catch (OutOfMemoryError | InternalError full) {
                 FullHeap.outlast(full);
                 call(told.get(i).action);
             }

@@ -62,7 +62,7 @@ final class Callbacks implements Executor {
         }
         try {
             pool.execute(this::work);
-        } catch (RejectedExecutionException | OutOfMemoryError unable) {
+        } catch (RejectedExecutionException | OutOfMemoryError | InternalError unable) {
             // The pool has just ended, or the system has no thread to spare.
             isExpected.set(false);
             for (Runnable task = queue.poll(); task != null; task = queue.poll()) {

@@ -67,7 +67,7 @@ public final class ApplicationThreads implements Executor {
     public void execute(Runnable task) {
         try {
             pool.execute(task);
-        } catch (OutOfMemoryError full) {
+        } catch (OutOfMemoryError | InternalError full) {
             // The pool may have queued the task before it failed to start a thread.
             pool.remove(task);
             FullHeap.outlast(full);
@@ -90,7 +90,7 @@ public final class ApplicationThreads implements Executor {
         if (!isWatched.get() && !pool.getQueue().isEmpty() && isWatched.compareAndSet(false, true)) {
             try {
                 TIMER.schedule(lookNanos, this::look);
-            } catch (OutOfMemoryError noThread) {
+            } catch (OutOfMemoryError | InternalError noThread) {
                 // The next task tries again.
                 isWatched.set(false);
             }
@@ -106,7 +106,7 @@ public final class ApplicationThreads implements Executor {
         }
         try {
             pool.look();
-        } catch (OutOfMemoryError noThread) {
+        } catch (OutOfMemoryError | InternalError noThread) {
             // The next look tries again.
         }
         TIMER.schedule(lookNanos, this::look);

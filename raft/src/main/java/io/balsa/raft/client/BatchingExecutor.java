@@ -172,7 +172,7 @@ public final class BatchingExecutor implements Executor {
             long end = batched;
             try {
                 timer.schedule(LOOK_NANOS, () -> look(end));
-            } catch (OutOfMemoryError noThread) {
+            } catch (OutOfMemoryError | InternalError noThread) {
                 isWatched.set(false);
                 split(end);
             }
@@ -183,7 +183,7 @@ public final class BatchingExecutor implements Executor {
         while (claim(end)) {
             try {
                 relay.execute(this::passOne);
-            } catch (OutOfMemoryError noThread) {
+            } catch (OutOfMemoryError | InternalError noThread) {
                 passOne();
             }
         }

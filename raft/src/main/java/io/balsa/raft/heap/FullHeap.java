@@ -6,9 +6,16 @@ import org.slf4j.Logger;
 /**
  * Lets a thread outlast a full heap. An application may fill its heap for a moment and then recover. Meanwhile even a log message fails, so a
  * thread that has caught an {@link OutOfMemoryError} waits here before it repairs anything.
+ *
+ * <p>That error may come wrapped: a lambda that is first evaluated while the heap is full throws it as the cause of an {@link InternalError}. So
+ * catch both around code with lambdas, and use {@link #caused} instead of {@code instanceof}.
  */
 public final class FullHeap {
     private static final int MAX_RUNS = 8;
+
+    /** Causes may form a cycle. */
+    private static final int MAX_CAUSES = 8;
+
     private static final long RETRY_NANOS = 50_000_000;
 
     /** In small arrays, since a large one may fail in a heap that is only fragmented. */
@@ -43,9 +50,21 @@ public final class FullHeap {
         }
     }
 
+    /** Whether a failure is an {@link OutOfMemoryError}, or has one among its causes. Allocates nothing. */
+    public static boolean caused(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            if (cause instanceof OutOfMemoryError) {
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
+    }
+
     /** Returns when the heap has capacity again, or at once after any other failure. */
     public static void outlast(Throwable failure) {
-        boolean isFull = failure instanceof OutOfMemoryError;
+        boolean isFull = caused(failure);
         while (isFull) {
             try {
                 probe = new byte[PROBES][PROBE_BYTES];
@@ -63,11 +82,11 @@ public final class FullHeap {
             try {
                 task.run();
                 return;
-            } catch (OutOfMemoryError full) {
-                if (runs == MAX_RUNS) {
-                    throw full;
+            } catch (RuntimeException | Error failure) {
+                if (runs == MAX_RUNS || !caused(failure)) {
+                    throw failure;
                 }
-                outlast(full);
+                outlast(failure);
             }
         }
     }

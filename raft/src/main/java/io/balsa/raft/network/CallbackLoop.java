@@ -41,7 +41,7 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
             safeExecute(() -> {
                 try {
                     others.execute(task);
-                } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+                } catch (RejectedExecutionException | OutOfMemoryError | InternalError noThread) {
                     task.run();
                 }
             });
@@ -154,7 +154,7 @@ final class CallbackLoop extends SingleThreadIoEventLoop implements CallbackRunn
         try {
             new Worker(from).start();
             return true;
-        } catch (OutOfMemoryError noThread) {
+        } catch (OutOfMemoryError | InternalError noThread) {
             return false;
         }
     }

@@ -82,7 +82,7 @@ final class ServerConnection implements LinkConnection {
                 selectedGroup = request.group();
             }
             request.addTo(batch());
-        } catch (RuntimeException | OutOfMemoryError failure) {
+        } catch (RuntimeException | OutOfMemoryError | InternalError failure) {
             sendFailed(failure);
         }
         if (batch != null && batch.isFull()) {

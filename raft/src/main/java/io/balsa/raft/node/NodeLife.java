@@ -116,7 +116,7 @@ final class NodeLife {
     void tell(Runnable completion) {
         try {
             executor.execute(completion);
-        } catch (RejectedExecutionException | OutOfMemoryError rejected) {
+        } catch (RejectedExecutionException | OutOfMemoryError | InternalError rejected) {
             LOG.warn("node {}: the executor takes no tasks ({}); completing here", id, rejected.toString());
             completion.run();
         }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -38,8 +40,38 @@ class FailingTasksTest {
     @ParameterizedTest
     @EnumSource(Point.class)
     void theClientGoesOnWhereverItFails(Point point) {
+        failEverywhere(point, full -> full);
+    }
+
+    /** As when a lambda is first evaluated. */
+    @ParameterizedTest
+    @EnumSource(Point.class)
+    void theClientGoesOnIfTheJdkWrapsTheError(Point point) {
+        failEverywhere(point, InternalError::new);
+    }
+
+    @Test
+    void aWatchRestartsIfItsListenerMeetsAWrappedError() {
+        VirtualTime time = new VirtualTime();
+        VirtualCluster cluster = new VirtualCluster(time);
+        cluster.useNewestFormat(1);
+        Session session = time.await(Session.overAsync(cluster.client(), OPTIONS, () -> {}, time));
+        KeyValueCache cache = KeyValueCache.openInBackground(session.keyValues(), "");
+        cache.onChange(names -> {
+            if (names.contains("first")) {
+                throw new InternalError(new OutOfMemoryError());
+            }
+        });
+        for (String key : List.of("first", "last")) {
+            time.await(session.keyValues().putAsync(key, new byte[1]));
+            time.advance(TTL.toMillis());
+        }
+        assertThat(cache.all()).containsOnlyKeys("first", "last");
+    }
+
+    private static void failEverywhere(Point point, UnaryOperator<Error> wrapping) {
         int calls = 0;
-        while (new Run(point, calls + 1).play()) {
+        while (new Run(point, calls + 1, wrapping).play()) {
             calls++;
         }
         assertThat(calls).as("failures that were injected").isPositive();
@@ -49,6 +81,7 @@ class FailingTasksTest {
         private final VirtualTime time = new VirtualTime();
         private final VirtualCluster cluster = new VirtualCluster(time);
         private final Point point;
+        private final UnaryOperator<Error> wrapping;
         private final String name;
         private final List<CompletableFuture<?>> calls = new ArrayList<>();
         private final List<SessionState> states = new ArrayList<>();
@@ -56,8 +89,9 @@ class FailingTasksTest {
         private boolean isArmed;
         private Loop loop;
 
-        Run(Point point, int call) {
+        Run(Point point, int call, UnaryOperator<Error> wrapping) {
             this.point = point;
+            this.wrapping = wrapping;
             this.untilFailure = call;
             this.name = point + " " + call;
         }
@@ -114,7 +148,7 @@ class FailingTasksTest {
         /** Only in the loop: an application's own thread gets its error, and nothing of the client has changed. */
         private void strike(Point here) {
             if (isArmed && here == point && loop.inLoop() && --untilFailure == 0) {
-                throw new OutOfMemoryError(name);
+                throw wrapping.apply(new OutOfMemoryError(name));
             }
         }
 

@@ -133,7 +133,7 @@ public final class Loop implements Executor {
         follow(future, (value, failure) -> {
             try {
                 callers.execute(() -> complete(delivered, value, failure, mapping));
-            } catch (OutOfMemoryError full) {
+            } catch (OutOfMemoryError | InternalError full) {
                 FullHeap.outlast(full);
                 callers.execute(() -> complete(delivered, value, failure, mapping));
             }

@@ -118,7 +118,7 @@ final class Turns {
                 timer.schedule(TAKEOVER_NANOS, takeOver);
             }
             return true;
-        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+        } catch (RejectedExecutionException | OutOfMemoryError | InternalError noThread) {
             // For example, the network thread has exited with its client. Callers still wait for their failures.
             isWatched.set(false);
             return false;
@@ -183,10 +183,12 @@ final class Turns {
                 for (int i = repairs.size() - 1; i >= 0; i--) {
                     repairs.get(i).accept(failure);
                 }
-            } catch (OutOfMemoryError again) {
-                damage = again;
             } catch (RuntimeException | Error defect) {
-                FullHeap.log(LOG, "the client could not recover from {}", failure, defect);
+                if (FullHeap.caused(defect)) {
+                    damage = defect;
+                } else {
+                    FullHeap.log(LOG, "the client could not recover from {}", failure, defect);
+                }
             }
         }
     }

@@ -350,7 +350,7 @@ abstract class WatchLoop implements Dependents.Dependent {
     }
 
     private void fail(Throwable failure) {
-        if (failure instanceof OutOfMemoryError && goesOn()) {
+        if (FullHeap.caused(failure) && goesOn()) {
             // Nothing is wrong with the watch, but its listener may have missed a change.
             FullHeap.log(LOG, "{} restarts with the current state, since the heap was full", what, failure);
             round++;

@@ -56,7 +56,13 @@ class ArchiveIT {
         }
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .contains("prometheus-alerts.yml", "NOTICE", "SECURITY.md", "THIRD-PARTY.txt", "balsa.cdx.json");
+                    .contains(
+                            "prometheus-alerts.yml",
+                            "README.txt",
+                            "NOTICE",
+                            "SECURITY.md",
+                            "THIRD-PARTY.txt",
+                            "balsa.cdx.json");
         }
     }
 

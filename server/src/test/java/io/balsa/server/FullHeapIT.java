@@ -8,6 +8,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.ThreadTimer;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
@@ -17,6 +18,7 @@ import io.balsa.statemachine.session.SessionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,60 @@ class FullHeapIT {
                     .filteredOn(line ->
                             line.contains("'io/balsa/") && !line.contains("(no method)") && !line.contains("$$Lambda"))
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void aTimerSurvivesAFailureThatItCanNotLog() {
+        try (JarProcess application =
+                JarProcess.startClass(directory, List.of("-Xmx16m"), FailingTask.class, List.of())) {
+            assertThat(application.awaitEnd().succeeded()).contains("the timer goes on");
+        }
+    }
+
+    /** Has a timer whose task fills the heap to the last byte, and then throws. */
+    public static final class FailingTask {
+        @SuppressWarnings("UnusedVariable")
+        private static volatile Object hoard;
+
+        private static volatile Thread failing;
+
+        private FailingTask() {}
+
+        public static void main(String[] arguments) throws Exception {
+            ThreadTimer timer = new ThreadTimer("timer");
+            RuntimeException failure = new IllegalStateException("on purpose");
+            CompletableFuture<Void> ready = new CompletableFuture<>();
+            timer.schedule(0, () -> {
+                ready.join();
+                Thread current = Thread.currentThread();
+                for (int size = 1 << 16; size > 0; ) {
+                    try {
+                        Object[] link = new Object[size];
+                        link[0] = hoard;
+                        hoard = link;
+                    } catch (OutOfMemoryError full) {
+                        size /= 2;
+                    }
+                }
+                failing = current;
+                throw failure;
+            });
+            // Links what the loop needs while the heap has capacity.
+            boolean isRunning = isRunning(Thread.currentThread());
+            ready.complete(null);
+            while (isRunning) {
+                isRunning = failing == null || isRunning(failing);
+            }
+            hoard = null;
+
+            CompletableFuture<String> next = new CompletableFuture<>();
+            timer.schedule(0, () -> next.complete("the timer goes on"));
+            System.out.println(next.get(JarProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        }
+
+        private static boolean isRunning(Thread thread) {
+            return thread.getState() == Thread.State.RUNNABLE;
         }
     }
 

@@ -34,6 +34,7 @@ public final class ApplicationThreads implements Executor {
     private final int few;
     private final long lookNanos;
     private final Pool pool;
+    private final Runnable scheduleLook = this::scheduleLook;
     /** Whether the timer checks the queue. */
     private final AtomicBoolean isWatched = new AtomicBoolean();
 
@@ -89,7 +90,8 @@ public final class ApplicationThreads implements Executor {
     private void watch() {
         if (!isWatched.get() && !pool.getQueue().isEmpty() && isWatched.compareAndSet(false, true)) {
             try {
-                TIMER.schedule(lookNanos, this::look);
+                // A full heap may also kill the thread that was to take the task.
+                FullHeap.retry(scheduleLook);
             } catch (OutOfMemoryError | InternalError noThread) {
                 // The next task tries again.
                 isWatched.set(false);
@@ -109,6 +111,10 @@ public final class ApplicationThreads implements Executor {
         } catch (OutOfMemoryError | InternalError noThread) {
             // The next look tries again.
         }
+        scheduleLook();
+    }
+
+    private void scheduleLook() {
         TIMER.schedule(lookNanos, this::look);
     }
 

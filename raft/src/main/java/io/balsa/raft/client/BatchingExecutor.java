@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BatchingExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(BatchingExecutor.class);
+    private static final FullHeap.Message TASK_FAILED = new FullHeap.Message(LOG, "a task for {} has failed");
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Tasks that take longer than this on average gain more by several threads than they lose by the hand-over. */
@@ -145,7 +146,7 @@ public final class BatchingExecutor implements Executor {
             tasks.remove().run();
         } catch (RuntimeException | Error failure) {
             // The next tasks have other sources.
-            FullHeap.log(LOG, "a task for {} has failed", target, failure);
+            TASK_FAILED.log(target, failure);
         }
     }
 

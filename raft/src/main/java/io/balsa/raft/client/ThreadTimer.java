@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThreadTimer implements Timer {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadTimer.class);
+    private static final FullHeap.Message TASK_FAILED = new FullHeap.Message(LOG, "a task of {} failed");
     /** A tick is 2^20 ns, about a millisecond. */
     private static final int TICK_SHIFT = 20;
 
@@ -152,7 +153,7 @@ public final class ThreadTimer implements Timer {
                 }
             } catch (RuntimeException | Error defect) {
                 // Other tasks wait for this thread too, so it continues.
-                FullHeap.log(LOG, "a task of {} failed", threadName, defect);
+                TASK_FAILED.log(threadName, defect);
             }
             due = due == null ? null : TimerWheel.afterwards(due);
         }
@@ -162,7 +163,13 @@ public final class ThreadTimer implements Timer {
      * Whether a due task was not cancelled. Another task that became due with it may cancel it, also while that one runs.
      */
     private boolean isWanted(TimerWheel.Node due) {
-        lock.lock();
+        try {
+            lock.lock();
+        } catch (OutOfMemoryError full) {
+            // Waiting for a lock allocates, and the task must not be skipped.
+            FullHeap.outlast(full);
+            lock.lock();
+        }
         try {
             return !closed && !due.isTakenBack();
         } finally {

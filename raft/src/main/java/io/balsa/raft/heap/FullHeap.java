@@ -91,13 +91,21 @@ public final class FullHeap {
         }
     }
 
-    /** Logs a failure that a thread survives. Never throws. */
-    public static void log(Logger log, String message, Object argument, Throwable failure) {
-        outlast(failure);
-        try {
-            log.error(message, argument, failure);
-        } catch (RuntimeException | Error again) {
-            outlast(again);
+    /**
+     * The log message for a failure that a thread survives. Keep it in a static field: the JVM allocates a string literal at its first use, so one
+     * in a handler would throw the next error.
+     *
+     * @param format has one placeholder
+     */
+    public record Message(Logger logger, String format) {
+        /** Never throws. */
+        public void log(Object argument, Throwable failure) {
+            outlast(failure);
+            try {
+                logger.error(format, argument, failure);
+            } catch (RuntimeException | Error again) {
+                outlast(again);
+            }
         }
     }
 }

@@ -119,9 +119,10 @@ final class ServerConnection implements LinkConnection {
     }
 
     private void sendFailed(Throwable failure) {
-        LOG.warn("could not send to {}: closing the connection", address, failure);
+        // First, since other connections share the batch, and logging may fail too.
         batch().clear();
         batch = null;
+        LOG.warn("could not send to {}: closing the connection", address, failure);
         channel.close();
     }
 

@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
 /** Gives a {@link ServerLink} its event loop and its TCP connections, and holds what those share. */
 final class ServerDialer implements LinkConnection.Factory, LinkLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+    private static final FullHeap.Message CONNECTION_FAILED =
+            new FullHeap.Message(LOG, "the connection to {} has failed in this process, and is replaced");
 
     final HostAndPort address;
     final ClientCluster cluster;
@@ -96,7 +98,7 @@ final class ServerDialer implements LinkConnection.Factory, LinkLoop {
 
     /** Reports a failure on the loop that may have lost a frame, or left the link half changed. */
     void failed(Throwable failure) {
-        FullHeap.log(LOG, "the connection to {} has failed in this process, and is replaced", address, failure);
+        CONNECTION_FAILED.log(address, failure);
         FullHeap.retry(onFailure);
     }
 

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Turns {
     private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+    private static final FullHeap.Message REPAIR_FAILED =
+            new FullHeap.Message(LOG, "the client could not recover from {}");
 
     /** After these the thread gets to its other work, such as reading responses. */
     private static final int MAX_TASKS_PER_TURN = 1_024;
@@ -187,7 +189,7 @@ final class Turns {
                 if (FullHeap.caused(defect)) {
                     damage = defect;
                 } else {
-                    FullHeap.log(LOG, "the client could not recover from {}", failure, defect);
+                    REPAIR_FAILED.log(failure, defect);
                 }
             }
         }

@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 /** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Owned by the loop. */
 public final class StateListeners {
     private static final Logger LOG = LoggerFactory.getLogger(StateListeners.class);
+    private static final FullHeap.Message LISTENER_FAILED =
+            new FullHeap.Message(LOG, "a listener of a session failed {}");
 
     private final Loop loop;
     private final Executor events;
@@ -40,7 +42,7 @@ public final class StateListeners {
                 try {
                     call.accept(listener);
                 } catch (RuntimeException | Error e) {
-                    FullHeap.log(LOG, "a listener of a session failed {}", what, e);
+                    LISTENER_FAILED.log(what, e);
                 }
                 called.complete(null);
             };

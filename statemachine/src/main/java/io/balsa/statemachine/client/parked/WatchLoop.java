@@ -48,6 +48,9 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class WatchLoop implements Dependents.Dependent {
     private static final Logger LOG = LoggerFactory.getLogger(WatchLoop.class);
+    private static final FullHeap.Message RESTARTS =
+            new FullHeap.Message(LOG, "{} restarts with the current state, since the heap was full");
+    private static final FullHeap.Message LISTENER_FAILED = new FullHeap.Message(LOG, "{} ends: the listener failed");
 
     /** Answers that may wait for the listener. The server keeps the others. */
     private static final int MOST_WAITING = 64;
@@ -352,14 +355,14 @@ abstract class WatchLoop implements Dependents.Dependent {
     private void fail(Throwable failure) {
         if (FullHeap.caused(failure) && goesOn()) {
             // Nothing is wrong with the watch, but its listener may have missed a change.
-            FullHeap.log(LOG, "{} restarts with the current state, since the heap was full", what, failure);
+            RESTARTS.log(what, failure);
             round++;
             askAnew();
             beginAnew();
             retryLater();
             return;
         }
-        FullHeap.log(LOG, "{} ends: the listener failed", what + " in session " + engine.id(), failure);
+        LISTENER_FAILED.log(what + " in session " + engine.id(), failure);
         end(Wire.withCause(new NotAppliedException(what + " ends: the listener failed with " + failure), failure));
     }
 

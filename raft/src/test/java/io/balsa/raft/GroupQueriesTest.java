@@ -20,7 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +68,10 @@ class GroupQueriesTest extends GroupFixture {
         member = connect(members);
         get(propose("first"));
         return group;
+    }
+
+    private RaftGroup<Store> start(Members group, String id) {
+        return start(group.withoutHandover(id, data).diskState(directory -> new Store(directory, true)));
     }
 
     /** Blocks the store in the next batch. */
@@ -147,11 +150,9 @@ class GroupQueriesTest extends GroupFixture {
     @Test
     void aRestartedMemberServesTheIndexOfItsStoreWithoutALeader() throws Exception {
         Members pair = new Members("n1", "n2");
-        Function<String, RaftGroup<Store>> starter =
-                id -> start(pair.withoutHandover(id, data).diskState(directory -> new Store(directory, true)));
-        RaftGroup<Store> first = starter.apply("n1");
+        RaftGroup<Store> first = start(pair, "n1");
         get(opened);
-        RaftGroup<Store> second = starter.apply("n2");
+        RaftGroup<Store> second = start(pair, "n2");
         first.awaitReady(TIMEOUT);
         get(first.propose(command("first")));
         await(() -> opened.join().words.contains("first"));
@@ -159,7 +160,7 @@ class GroupQueriesTest extends GroupFixture {
         first.close();
         opened.join().sync();
 
-        starter.apply("n1");
+        start(pair, "n1");
         member = connect(pair);
         long index = ((ClientResponse.Answer) get(member.submit(query()))).appliedIndex();
         assertThat(index).isPositive();

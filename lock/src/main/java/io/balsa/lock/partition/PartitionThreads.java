@@ -5,6 +5,7 @@ import io.balsa.lock.PartitionWorker;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ClientMachine;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.DaemonThreads;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -70,6 +71,7 @@ public final class PartitionThreads implements Host {
                 callbacks.execute(task);
             }
         } catch (OutOfMemoryError | InternalError noThread) {
+            FullHeap.outlast(noThread);
             timer.schedule(0, () -> done.accept(Optional.of(noThread)));
             call.returned.complete(null);
         }
@@ -96,6 +98,7 @@ public final class PartitionThreads implements Host {
                 calling.add(Thread.currentThread());
                 code.run(partition);
             } catch (Throwable thrown) {
+                FullHeap.outlast(thrown);
                 failure = Optional.of(thrown);
             }
             runOn(null);
@@ -116,6 +119,7 @@ public final class PartitionThreads implements Host {
             try {
                 interrupts.execute(this::deliverInterrupt);
             } catch (OutOfMemoryError | InternalError noThread) {
+                FullHeap.outlast(noThread);
                 timer.schedule(INTERRUPT_RETRY_NANOS, this::interrupt);
             }
         }

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class BatchingExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(BatchingExecutor.class);
     private static final FullHeap.Message TASK_FAILED = new FullHeap.Message(LOG, "a task for {} has failed");
+    private static final FullHeap.Message TASK_DROPPED =
+            new FullHeap.Message(LOG, "a task is dropped, since {} rejected it");
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Tasks that take longer than this on average gain more by several threads than they lose by the hand-over. */
@@ -37,6 +39,7 @@ public final class BatchingExecutor implements Executor {
     private final Executor relay;
     private final Runnable handOn = this::handOn;
     private final Runnable runOne = this::runOne;
+    private final Runnable offerOne = this::offerOne;
 
     /** The tasks that have not begun. The other executor gets only permits to run the next ones, so that a split keeps their order. */
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -157,13 +160,17 @@ public final class BatchingExecutor implements Executor {
         }
     }
 
+    private void offerOne() {
+        target.execute(runOne);
+    }
+
     private void passOne() {
         try {
-            target.execute(runOne);
+            FullHeap.retry(offerOne);
         } catch (RuntimeException | Error failure) {
             // The source of the task does not wait here, and the next tasks have other sources.
             tasks.remove();
-            LOG.error("a task is dropped, since {} rejected it", target, failure);
+            TASK_DROPPED.log(target, failure);
         }
     }
 

@@ -110,11 +110,13 @@ public final class ThreadTimer implements Timer {
             // holding the lock, so that the wheel has not advanced beyond it.
             long tick = ((passedNanos() + delay) >> TICK_SHIFT) + 1;
             TimerWheel.Node node = new TimerWheel.Node(tick, task);
+            // Allocated first, so that a call that fails on a full heap has scheduled nothing.
+            Runnable cancellation = () -> cancel(node);
             wheel.add(node);
             if (tick < wakeTick) {
                 earlier.signal();
             }
-            return () -> cancel(node);
+            return cancellation;
         } finally {
             lock.unlock();
         }

@@ -14,7 +14,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.internal.OutOfDirectMemoryError;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Optional;
@@ -113,22 +112,31 @@ final class ServerConnection implements LinkConnection {
             ByteBuf frames = batch.take(channel.alloc());
             batch = null;
             channel.writeAndFlush(frames, channel.voidPromise());
-        } catch (RuntimeException | OutOfDirectMemoryError failure) {
+        } catch (RuntimeException | OutOfMemoryError | InternalError failure) {
             sendFailed(failure);
         }
     }
 
     private void sendFailed(Throwable failure) {
-        // First, since other connections share the batch, and logging may fail too.
-        batch().clear();
-        batch = null;
+        // First, since logging may fail too.
+        dropBatch();
         LOG.warn("could not send to {}: closing the connection", address, failure);
         channel.close();
+    }
+
+    /** Frames that stayed in the thread's batch would go out on its next connection, which may lead to another server. */
+    private void dropBatch() {
+        FrameBatch unsent = batch;
+        batch = null;
+        if (unsent != null) {
+            unsent.clear();
+        }
     }
 
     @Override
     public void close() {
         isOver = true;
+        dropBatch();
         if (channel != null) {
             channel.close();
         }

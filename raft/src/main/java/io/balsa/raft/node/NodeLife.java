@@ -117,8 +117,11 @@ final class NodeLife {
         try {
             executor.execute(completion);
         } catch (RejectedExecutionException | OutOfMemoryError | InternalError rejected) {
-            LOG.warn("node {}: the executor takes no tasks ({}); completing here", id, rejected.toString());
-            completion.run();
+            try {
+                LOG.warn("node {}: the executor takes no tasks ({}); completing here", id, rejected.toString());
+            } finally {
+                completion.run();
+            }
         }
     }
 }

@@ -184,8 +184,9 @@ class BatchingExecutorTest {
     @Test
     void aRejectedTaskDoesNotStopTheOthers() {
         RuntimeException full = new RejectedExecutionException("full, on purpose");
-        // For the batch, and then for its first two tasks.
-        Queue<Throwable> failures = new ArrayDeque<>(List.of(full, full, new OutOfMemoryError("on purpose")));
+        // For the batch, and then for its three tasks. A full heap passes, so the third is offered again.
+        Queue<Throwable> failures = new ArrayDeque<>(
+                List.of(full, full, new AssertionError("on purpose"), new OutOfMemoryError("on purpose")));
         Executor rejecting = task -> {
             Throwable failure = failures.poll();
             if (failure instanceof Error error) {

@@ -677,6 +677,30 @@ class RaftClientTest {
     }
 
     @Test
+    void aWatchThatEndsWhileItMovesToTheNextLeaderGetsNoAnswersFromThere() {
+        server("a");
+        server("b")
+                .answersBy(request -> request instanceof ClientRequest.Status
+                        ? Optional.of(status(Role.LEADER, 2, "b"))
+                        : Optional.empty());
+        RaftClient client = client("a", "b");
+        client.tryFirstAsLeader("a");
+        CompletableFuture<?> watch =
+                client.watch(ReadConsistency.LINEARIZABLE, 0, COMMAND, Duration.ofSeconds(30), answer -> true);
+        ((ClientRequest.Read) server("a").requests.get(0))
+                .watcher()
+                .whenEnded(() -> server("a").unanswered.remove().complete(new ClientResponse.ReadTimedOut()));
+        timer.advance(10_000);
+
+        assertThat(watch).isCompleted();
+        assertThat(server("b").requests)
+                .filteredOn(ClientRequest.Read.class::isInstance)
+                .singleElement()
+                .matches(read ->
+                        !((ClientRequest.Read) read).watcher().take(new ClientResponse.Answer(1, COMMAND, true)));
+    }
+
+    @Test
     void aWatchThatIsGivenUpEndsAtTheServer() {
         server("a");
         RaftClient client = client("a");

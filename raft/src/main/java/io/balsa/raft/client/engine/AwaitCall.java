@@ -76,8 +76,11 @@ public final class AwaitCall extends Call<Optional<ClientResponse.Answer>> {
         if (answers.isEmpty()) {
             return read;
         }
-        ended();
+        Attempt former = current;
+        // First, since the former server may respond at once. That ends the call, which must then end the new attempt
+        // too.
         current = new Attempt();
+        stop(former);
         return read.watchedBy(current);
     }
 
@@ -88,9 +91,13 @@ public final class AwaitCall extends Call<Optional<ClientResponse.Answer>> {
 
     @Override
     void ended() {
-        if (current != null) {
-            current.retire();
-            current.end();
+        stop(current);
+    }
+
+    private void stop(Attempt attempt) {
+        if (attempt != null) {
+            attempt.retire();
+            attempt.end();
         }
     }
 

@@ -46,7 +46,8 @@ final class SimulatedBalancer {
     SimulatedBalancer(Supplier<Cluster> cluster, String client, BooleanSupplier isClientGone) {
         this.cluster = cluster;
         this.world = cluster.get().world();
-        this.random = world.random("balancer " + client);
+        // With the same numbers, each new client of a process would get the same node, also one that is cut off.
+        this.random = world.random("balancer " + client + " at " + world.nowNanos());
         this.isClientGone = isClientGone;
     }
 

@@ -1,12 +1,15 @@
 package io.balsa.races;
 
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import kotlin.Unit;
+import org.jetbrains.kotlinx.lincheck.execution.ResultWithClock;
 import org.jetbrains.kotlinx.lincheck.strategy.LincheckFailure;
 import org.jetbrains.kotlinx.lincheck.strategy.Strategy;
 import org.jetbrains.kotlinx.lincheck.strategy.StrategyKt;
+import org.jetbrains.kotlinx.lincheck.util.ExceptionResult;
 import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.LincheckKt;
 import org.jetbrains.lincheck.NoExceptionVerifier;
@@ -27,9 +30,20 @@ final class Explorer {
      * The end of an exploration.
      *
      * @param interleavings how many were run
-     * @param failure the report of the last one, if the scenario threw or hung in it
+     * @param failure of the last one, if the scenario threw or hung in it. Its text has the interleaving
      */
-    record Result(int interleavings, Optional<String> failure) {}
+    record Result(int interleavings, Optional<LincheckFailure> failure) {
+        /** What the scenario threw. Unlike the failure's text, this works also if the garbage collector has taken a thread of the trace. */
+        List<String> thrown() {
+            return failure.stream()
+                    .flatMap(found -> found.getResults().getParallelResultsWithClock().stream())
+                    .flatMap(List::stream)
+                    .map(ResultWithClock::getResult)
+                    .filter(ExceptionResult.class::isInstance)
+                    .map(result -> ((ExceptionResult) result).getThrowable().toString())
+                    .toList();
+        }
+    }
 
     private Explorer() {}
 
@@ -48,7 +62,7 @@ final class Explorer {
             for (int count = 1; count <= maxInterleavings; count++) {
                 LincheckFailure failure = StrategyKt.runIteration(strategy, 1, new NoExceptionVerifier());
                 if (failure != null) {
-                    return new Result(count, Optional.of(failure.toString()));
+                    return new Result(count, Optional.of(failure));
                 }
             }
         }

@@ -42,15 +42,17 @@ public abstract class RaceTest {
             scenario(new Threads(false));
             Explorer.instrumented(() -> {
                 Explorer.Result found = explore(MAX_INTERLEAVINGS_TO_FIND);
-                assertThat(found.failure().orElse("no failure"))
+                assertThat(found.thrown())
                         .as("with the race '%s'", race.name())
+                        .singleElement()
+                        .asString()
                         .contains("AssertionError: " + race.rule());
 
                 planted.remove();
                 explore(Math.max(MIN_INTERLEAVINGS, found.interleavings()))
                         .failure()
-                        .ifPresent(report -> {
-                            throw new AssertionError(report);
+                        .ifPresent(failure -> {
+                            throw new AssertionError(failure.toString());
                         });
             });
         }

@@ -132,7 +132,7 @@ final class LostDirectories {
                 .filter(founder ->
                         voters.contains(founder) && !cluster.node(founder).isRuined())
                 .findFirst();
-        if (!cluster.isFounded() || voters.size() < 2 || witness.isEmpty()) {
+        if (cluster.nemesis().isCalm() || !cluster.isFounded() || voters.size() < 2 || witness.isEmpty()) {
             return;
         }
         majorityWiped = true;

@@ -43,6 +43,9 @@ final class LockTable {
     /** The locks that have waiters. */
     private final Chain<NamedLock> waitedFor = new Chain<>();
 
+    /** The holders and waiters that have data. */
+    private int dataCount;
+
     private int holderCount;
     private int waiterCount;
 
@@ -132,9 +135,9 @@ final class LockTable {
         }
         if (!claim.data().isEmpty()) {
             checkRoomForData(claim);
-            dataBudget.giveBack(LockChecks.bytes(holding.data()));
+            giveBackData(holding.data());
             holding.showAs(claim.data());
-            dataBudget.use(LockChecks.bytes(holding.data()));
+            useData(holding.data());
         }
         holding.enterAgain();
         putOff(holding, command.getTtlMillis());
@@ -167,9 +170,9 @@ final class LockTable {
         }
         if (!claim.data().isEmpty()) {
             checkRoomForData(claim);
-            dataBudget.giveBack(LockChecks.bytes(waiter.claim().data()));
+            giveBackData(waiter.claim().data());
             waiter.showAs(claim.data());
-            dataBudget.use(LockChecks.bytes(claim.data()));
+            useData(claim.data());
         }
         waiter.askAgain(command.getTtlMillis());
         deadlines.put(waiter, Math.max(waiter.deadlineMillis(), deadlineMillis));
@@ -366,7 +369,7 @@ final class LockTable {
         lock.remove(holding, clock.index());
         holding.session().claims().unlink(holding);
         deadlines.remove(holding);
-        dataBudget.giveBack(LockChecks.bytes(holding.data()));
+        giveBackData(holding.data());
         holderCount--;
         left.add(lock);
         parkedReads.wakeHolders(lock.name());
@@ -376,7 +379,7 @@ final class LockTable {
     private void giveUp(Waiter waiter) {
         beforeChange(waiter.lock());
         removeWaiter(waiter);
-        dataBudget.giveBack(LockChecks.bytes(waiter.claim().data()));
+        giveBackData(waiter.claim().data());
         left.add(waiter.lock());
     }
 
@@ -399,7 +402,7 @@ final class LockTable {
                 waiter = lock.firstWaiter()) {
             removeWaiter(waiter);
             // The grant counts the data again.
-            dataBudget.giveBack(LockChecks.bytes(waiter.claim().data()));
+            giveBackData(waiter.claim().data());
             grant(lock, waiter.id(), waiter.claim(), waiter.count(), waiter.ttlMillis());
         }
     }
@@ -417,7 +420,7 @@ final class LockTable {
     private void adopt(Holding holding, long deadlineMillis) {
         holding.session().claims().link(holding);
         deadlines.put(holding, deadlineMillis);
-        dataBudget.use(LockChecks.bytes(holding.data()));
+        useData(holding.data());
         holderCount++;
     }
 
@@ -432,7 +435,7 @@ final class LockTable {
         }
         waiter.session().claims().link(waiter);
         deadlines.put(waiter, deadlineMillis);
-        dataBudget.use(LockChecks.bytes(waiter.claim().data()));
+        useData(waiter.claim().data());
         waiterCount++;
     }
 
@@ -526,8 +529,17 @@ final class LockTable {
                 + nameHeapBytes
                 + (long) (holderCount + waiterCount) * HOLDER_HEAP_BYTES
                 + dataBudget.usedBytes()
-                // The strings of the data. Each has at least one byte.
-                + Math.min(holderCount + waiterCount, dataBudget.usedBytes()) * HeapSize.of("");
+                + dataCount * HeapSize.of("");
+    }
+
+    private void useData(String data) {
+        dataBudget.use(LockChecks.bytes(data));
+        dataCount += data.isEmpty() ? 0 : 1;
+    }
+
+    private void giveBackData(String data) {
+        dataBudget.giveBack(LockChecks.bytes(data));
+        dataCount -= data.isEmpty() ? 0 : 1;
     }
 
     /** The bytes of the texts of all holders and waiters. */

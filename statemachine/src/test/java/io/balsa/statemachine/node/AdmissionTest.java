@@ -232,6 +232,8 @@ class AdmissionTest {
 
     @ParameterizedTest
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    // The first holder with data joins many that have none.
+    @ValueSource(longs = 10_153_444_728_120L)
     @Tag("slow")
     void noCommandTakesMoreThanItsCost(long seed) {
         for (LogEntry entry : RandomLogs.of(seed, 1_000)) {

@@ -22,8 +22,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("slow")
 class SagaRightsTest {
+    /** Checking a password takes seconds on a busy host. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
     private static SessionOptions as(String user) {
         return SessionOptions.builder()
+                .requestTimeout(PATIENCE)
+                .openTimeout(PATIENCE)
                 .credentials(Credentials.password(user, "secret"))
                 .build();
     }
@@ -49,8 +54,7 @@ class SagaRightsTest {
                     Sagas sagas = Sagas.on(session, order);
                     StateClient viewer = StateClient.connect(addresses, as("ann"))) {
                 sagas.start(order, "1", "");
-                assertThat(sagas.awaitEnd(order, "1", Duration.ofMinutes(1)).state())
-                        .isEqualTo(SagaState.DONE);
+                assertThat(sagas.awaitEnd(order, "1", PATIENCE).state()).isEqualTo(SagaState.DONE);
 
                 SagaOperator operator = new SagaOperator(viewer);
                 assertThat(operator.list("", true, 10)).hasSize(1);

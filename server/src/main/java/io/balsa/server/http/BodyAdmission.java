@@ -26,6 +26,9 @@ final class BodyAdmission extends ChannelInboundHandlerAdapter {
     /** The event that says that more of a body has arrived. */
     static final Object PROGRESS = new Object();
 
+    /** The event that says that a request waits for memory, and so its client is not idle. A {@link #PROGRESS} or a rejection follows. */
+    static final Object WAITING = new Object();
+
     /** A body up to this size never waits, so that renewals work under any load. The limit of connections bounds their sum. */
     private static final int TINY_BYTES = 1 << 10;
 
@@ -108,6 +111,7 @@ final class BodyAdmission extends ChannelInboundHandlerAdapter {
 
     private void await(ChannelHandlerContext context, HttpRequest head, Allowance.Hold hold) {
         context.channel().config().setAutoRead(false);
+        context.fireUserEventTriggered(WAITING);
         waitTimeout = context.executor()
                 .schedule(() -> reject(context), port.limits().capacityWait().toMillis(), TimeUnit.MILLISECONDS);
         hold.granted().thenRunAsync(() -> resume(context, head), context.executor());
@@ -119,6 +123,7 @@ final class BodyAdmission extends ChannelInboundHandlerAdapter {
         }
         waitTimeout.cancel(false);
         waitTimeout = null;
+        context.fireUserEventTriggered(PROGRESS);
         context.channel().config().setAutoRead(true);
         begin(context, head);
         while (waitTimeout == null && !delayed.isEmpty()) {

@@ -106,6 +106,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             certificateName = port.certificateName(tls.engine().getSession());
         } else if (event.equals(BodyAdmission.PROGRESS) && !isBusy) {
             awaitRequest(context);
+        } else if (event.equals(BodyAdmission.WAITING)) {
+            stopDeadline();
         }
         super.userEventTriggered(context, event);
     }

@@ -189,6 +189,20 @@ class HttpPortTest {
     }
 
     @Test
+    @Tag("slow")
+    void aRequestThatWaitsForMemoryIsNotClosedAsIdle() throws IOException {
+        PortLimits limits =
+                PortLimits.DEFAULT.withRequestTimeout(Duration.ofSeconds(4)).withCapacityWait(Duration.ofSeconds(5));
+        try (HttpPort small = open(new Pages(), limits)) {
+            Allowance.Hold others =
+                    small.memory().requests().charge(small.memory().requests().limitBytes() * 2);
+            String large = "PUT /p HTTP/1.1\r\nHost: localhost\r\nContent-Length: 20000\r\n\r\n" + "x".repeat(20_000);
+            assertThat(ask(small, large)).startsWith("HTTP/1.1 503 ");
+            others.release();
+        }
+    }
+
+    @Test
     @Tag("case-87")
     void anAnswerMakesNoRoomForTheRequestBehindIt() throws Exception {
         CompletableFuture<Page> second = new CompletableFuture<>();

@@ -48,8 +48,6 @@ class LimitsIT {
 
     private static final Duration BYSTANDER_TTL = Duration.ofSeconds(60);
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger trials = new AtomicInteger();
 
     @TempDir
@@ -170,6 +168,9 @@ class LimitsIT {
     }
 
     private Trial newTrial(boolean isAlone) {
+        // Its own, since a node may close an earlier trial's idle connection just as this one reuses it.
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         return new Trial(cluster, leader, raft, http, "t" + trials.incrementAndGet() + "/", isAlone);
     }
 

@@ -197,6 +197,12 @@ public final class RaftCore {
         return server.outbox.take(server);
     }
 
+    /** Makes a server that has never taken part wait for a leader, as if it had started without members. */
+    public void forgetInitialMembers() {
+        Invariant.check(term() == 0 && lastIndex() == 0, "only a server without data forgets its members");
+        server.log.forgetInitialMembers();
+    }
+
     /** Takes one step: processes one event. */
     public void step(Input input) {
         if (input instanceof Input.Tick tick) {

@@ -97,6 +97,10 @@ final class RaftLog {
         return configurations.changes();
     }
 
+    void forgetInitialMembers() {
+        configurations.reset(0, Configuration.EMPTY);
+    }
+
     /** The index of the entry or snapshot that holds {@link #configuration()}. */
     long configurationIndex() {
         return configurations.latestIndex();

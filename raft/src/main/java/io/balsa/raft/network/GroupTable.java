@@ -88,6 +88,11 @@ final class GroupTable implements Introductions.Groups {
         }
     }
 
+    /** See {@link BootstrapVerdict#ADDED}. */
+    void added() {
+        find(NettyGroupTransports.ONLY_GROUP).ifPresent(NettyGroupTransport::added);
+    }
+
     void connected(NodeId peer) {
         started.values().forEach(group -> group.welcome(peer));
     }
@@ -145,12 +150,9 @@ final class GroupTable implements Introductions.Groups {
     }
 
     @Override
-    public boolean areFoundedWithout(NodeId peer) {
-        NettyGroupTransport only = started.get(NettyGroupTransports.ONLY_GROUP);
-        return only != null
-                && only.stage() == Identification.Stage.MEMBER
-                && !only.members().isEmpty()
-                && !only.members().isMember(peer);
+    public BootstrapVerdict judgeBootstrap(NodeId peer) {
+        NettyGroupTransport only = all.get(NettyGroupTransports.ONLY_GROUP);
+        return only == null ? BootstrapVerdict.CONSENT : only.judgeBootstrap(peer);
     }
 
     @Override

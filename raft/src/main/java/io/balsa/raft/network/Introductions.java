@@ -33,9 +33,9 @@ final class Introductions {
             return isVoter(peer);
         }
 
-        /** Whether this server is in a cluster that was founded, and the peer is not. Always false for a server with many groups. */
-        default boolean areFoundedWithout(NodeId peer) {
-            return false;
+        /** A server with many groups consents to the connection; each of its groups decides about its own bootstrap. */
+        default BootstrapVerdict judgeBootstrap(NodeId peer) {
+            return BootstrapVerdict.CONSENT;
         }
     }
 
@@ -118,19 +118,37 @@ final class Introductions {
         return objection(peer, knownPeers.reach(peer, introduction, groups.areFounding(), groups.isVoter(peer)));
     }
 
-    /**
-     * Checks a peer that waits for this server, to found a cluster with it. If this server has founded the cluster already, the peer must
-     * join it. Otherwise several such peers could found a second cluster of the same name.
-     */
-    Optional<Objection> meetFounder(NodeId peer) {
-        return groups.areFoundedWithout(peer)
-                ? Optional.of(new Objection(
-                        HelloReply.Verdict.UNKNOWN_NODE,
-                        "cluster '" + self.clusterId() + "' exists already, and node " + peer
-                                + " is not in it; let the node join (cluster.join: true in its configuration, join() in a program), and"
-                                + " add it: "
-                                + commands.add(peer, Optional.empty())))
-                : Optional.empty();
+    BootstrapVerdict judgeBootstrap(NodeId peer) {
+        return groups.judgeBootstrap(peer);
+    }
+
+    /** Why a peer that wants to bootstrap a cluster may not connect; empty if it may. The peer retries. */
+    Optional<Objection> objectionToBootstrap(NodeId peer, BootstrapVerdict verdict) {
+        String cluster = "cluster '" + self.clusterId() + "'";
+        return switch (verdict) {
+            case CONSENT, ADDED -> Optional.empty();
+            case NOT_A_MEMBER -> mustJoin(peer, cluster + " exists already, and node " + peer + " is not in it;");
+            case NOT_LISTED ->
+                mustJoin(
+                        peer,
+                        "node " + self.nodeId() + " bootstraps " + cluster + " without node " + peer
+                                + "; give all initial members the same list, or");
+            case UNKNOWN ->
+                mustJoin(
+                        peer,
+                        "node " + self.nodeId() + " is joining " + cluster
+                                + ", and does not know its members yet; if the"
+                                + " cluster is new, start all initial members without joining; if it exists without node "
+                                + peer + ",");
+        };
+    }
+
+    private Optional<Objection> mustJoin(NodeId peer, String why) {
+        return Optional.of(new Objection(
+                HelloReply.Verdict.UNKNOWN_NODE,
+                why
+                        + " let the node join (cluster.join: true in its configuration, balsa.join in Spring Boot, join() in a"
+                        + " program), and add it: " + commands.add(peer, Optional.empty())));
     }
 
     /** Whether this server knows another data directory under the id of a peer. */

@@ -33,6 +33,7 @@ final class NettyGroupTransport implements Transport, Identification {
     private final Set<NodeId> excluded = ConcurrentHashMap.newKeySet();
 
     private volatile Stage stage = Stage.MEMBER;
+    private volatile boolean isAdded;
     private volatile Receiver receiver;
     private volatile boolean closed;
 
@@ -172,6 +173,19 @@ final class NettyGroupTransport implements Transport, Identification {
     @Override
     public void reached(Stage newStage) {
         stage = newStage;
+    }
+
+    synchronized BootstrapVerdict judgeBootstrap(NodeId peer) {
+        return BootstrapVerdict.of(stage, members, peer);
+    }
+
+    void added() {
+        isAdded = true;
+    }
+
+    @Override
+    public boolean isAdded() {
+        return isAdded;
     }
 
     @Override

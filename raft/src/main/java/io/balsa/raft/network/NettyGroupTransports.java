@@ -168,9 +168,9 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         synchronized (this) {
             listen();
             groups.start(group);
-            connections.begin();
         }
         refuseRemoved();
+        connections.begin();
         // Connections that other groups have opened.
         connections.connected().forEach(group::welcome);
     }
@@ -192,7 +192,8 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     }
 
     void end(NettyGroupTransport group) {
-        if (!groups.remove(group)) {
+        // The port closes after the groups. Until then, handshakes must still be judged by their members.
+        if (closed || !groups.remove(group)) {
             return;
         }
         connections.forgetGroup(group.name());

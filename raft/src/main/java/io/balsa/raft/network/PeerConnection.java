@@ -323,6 +323,9 @@ final class PeerConnection {
             all.addresses().putFirst(peer, target);
             all.refusals().forget(peer.value());
             obstacle = Optional.empty();
+            if (welcome.reply().getAdded()) {
+                all.groups().added();
+            }
             // Before the groups are told. A group that starts at this moment may be told twice, but never not at all.
             connectedTo = target;
             all.connected(peer, welcome.clientAddress());

@@ -160,7 +160,7 @@ final class PeerConnections {
 
     /** Accepts connections, and connects to the peers. */
     synchronized void begin() {
-        if (!begun) {
+        if (!begun && !closed) {
             begun = true;
             listener.accept();
             connections.values().forEach(PeerConnection::connectNow);

@@ -119,16 +119,17 @@ final class PeerGate {
                     HelloReply.Verdict.DUPLICATE_NODE,
                     "another process is running with node id " + peer + "; stop one of the two");
         }
+        BootstrapVerdict bootstrap =
+                hello.getFounding() ? introductions.judgeBootstrap(peer) : BootstrapVerdict.CONSENT;
         Optional<Introductions.Objection> objection =
-                hello.getFounding() ? introductions.meetFounder(peer) : Optional.empty();
-        if (objection.isEmpty()) {
-            objection = introductions.meet(peer, introduction);
-        }
+                introductions.objectionToBootstrap(peer, bootstrap).or(() -> introductions.meet(peer, introduction));
         if (objection.isPresent()) {
             return refuse(
                     peer.value(), objection.get().verdict(), objection.get().text());
         }
-        return welcome(peer, hello, channel, bootId, reply, present);
+        HelloReply accepted =
+                reply.toBuilder().setAdded(bootstrap == BootstrapVerdict.ADDED).build();
+        return welcome(peer, hello, channel, bootId, accepted, present);
     }
 
     private String whyConnectedToItself(Hello hello) {

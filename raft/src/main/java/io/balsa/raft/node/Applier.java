@@ -470,6 +470,11 @@ final class Applier implements Task {
         }
     }
 
+    /** From any thread, before the first entry is committed. */
+    void forgetInitialMembers() {
+        snapshots.forgetInitialMembers();
+    }
+
     private void tellMembers() {
         if (hosted != null) {
             hosted.onMembers(snapshots.configuration());

@@ -26,16 +26,19 @@ final class Founding {
     private final String clusterId;
     private final Identification identification;
     private final Runnable recordFounded;
+    private final Runnable recordJoining;
     private final Set<NodeId> missing;
     private final Set<NodeId> absent;
     private final long startNanos;
     private Set<NodeId> told = Set.of();
     private long toldNanos;
+    private volatile boolean mustJoin;
 
     /**
      * @param others the other founders
      * @param absent founders that will not come, as the operator says; the group begins without them after a failed attempt to connect
      * @param recordFounded makes durable that this server has founded the group, so that it does not found it again after a restart
+     * @param recordJoining makes durable that this server has no initial members
      */
     Founding(
             NodeId self,
@@ -44,11 +47,13 @@ final class Founding {
             Collection<NodeId> absent,
             Identification identification,
             Runnable recordFounded,
+            Runnable recordJoining,
             long nowNanos) {
         this.self = self;
         this.clusterId = clusterId;
         this.identification = identification;
         this.recordFounded = recordFounded;
+        this.recordJoining = recordJoining;
         this.missing = new TreeSet<>(others);
         this.absent = Set.copyOf(absent);
         this.startNanos = nowNanos;
@@ -66,9 +71,29 @@ final class Founding {
      * @throws io.balsa.raft.port.StorageException if it was the last founder, and this can't be made durable
      */
     synchronized void welcome(NodeId peer) {
-        if (missing.contains(peer)) {
+        if (isUnderWay() && identification.isAdded()) {
+            join();
+        } else if (missing.contains(peer)) {
             waitNoLongerFor(peer);
         }
+    }
+
+    /** The group exists, so the list of this server never was its configuration. */
+    private void join() {
+        recordJoining.run();
+        identification.reached(Identification.Stage.JOINING);
+        mustJoin = true;
+        missing.clear();
+        LOG.info("node {} was added to cluster '{}', so it joins that instead of bootstrapping one", self, clusterId);
+    }
+
+    /** True once after this server has turned to joining: its core must then forget the initial members. Only for the driver; never blocks. */
+    boolean takeJoin() {
+        if (!mustJoin) {
+            return false;
+        }
+        mustJoin = false;
+        return true;
     }
 
     /** Checks which founders are missing, and logs them every minute. Not called while a server refuses this one. */

@@ -111,6 +111,11 @@ final class MembershipWatch {
         return barred;
     }
 
+    /** See {@link Founding#takeJoin}. */
+    boolean takeJoin() {
+        return founding.isPresent() && founding.get().takeJoin();
+    }
+
     private boolean isWaiting() {
         return founding.isPresent() && founding.get().isUnderWay();
     }

@@ -253,12 +253,18 @@ final class NodeMachinery {
                         node.absentFounders,
                         identification,
                         this::recordFounded,
+                        this::recordJoining,
                         node.clock.nanoTime()));
     }
 
     /** A server that has been in a term founds nothing. The driver saves no term before the group is founded. */
     private void recordFounded() {
         node.hardStates.save(new HardState(1, Optional.empty()));
+    }
+
+    private void recordJoining() {
+        node.hardStates.saveFounders(Configuration.EMPTY);
+        applier.forgetInitialMembers();
     }
 
     /** The leader that this node knows, and where it takes clients. */

@@ -233,6 +233,14 @@ final class RaftDriver implements Task {
         return droppedMessages.get();
     }
 
+    /** Starts the transport, before this task starts. One that judges handshakes needs the members for the first of them. */
+    void connect(Transport.Receiver receiver) {
+        if (transport.identification().isPresent()) {
+            meet();
+        }
+        transport.start(receiver);
+    }
+
     @Override
     public void onStart() {
         time.begin();
@@ -323,7 +331,13 @@ final class RaftDriver implements Task {
         if (barred) {
             membership.look(clock.nanoTime());
         }
-        if (barred == membership.isBarred()) {
+        // Read first: a server that joins is unbarred afterwards, and must never take part with its list as the
+        // members.
+        boolean nowBarred = membership.isBarred();
+        if (membership.takeJoin()) {
+            core.forgetInitialMembers();
+        }
+        if (barred == nowBarred) {
             return 0;
         }
         barred = !barred;

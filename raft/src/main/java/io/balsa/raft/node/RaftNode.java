@@ -111,7 +111,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
                     return;
                 }
                 life.holdProcess();
-                description.transport.start(new PeerEvents(driver, membership, this::halt));
+                driver.connect(new PeerEvents(driver, membership, this::halt));
                 machinery.tasks.start(this::halt);
             }
         } catch (RuntimeException | Error failure) {

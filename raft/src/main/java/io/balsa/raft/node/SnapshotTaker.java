@@ -33,7 +33,7 @@ final class SnapshotTaker {
     private static final int MAX_FOLLOWER_CANCELS_IN_A_ROW = 2;
 
     private final Optional<SnapshotWriter> writer;
-    private Configuration configuration;
+    private volatile Configuration configuration;
     private long bytes;
     private long entries;
     /** The last applied entry; null after a snapshot was restored. */
@@ -72,6 +72,10 @@ final class SnapshotTaker {
     /** The members at the last applied entry. */
     Configuration configuration() {
         return configuration;
+    }
+
+    void forgetInitialMembers() {
+        configuration = Configuration.EMPTY;
     }
 
     /** Notes an applied entry. */

@@ -26,6 +26,14 @@ public interface Identification {
     void reached(Stage stage);
 
     /**
+     * Whether a peer has responded to this server's bootstrap that the group exists, and has added it as a learner. It is set before that peer's
+     * {@link Transport.Receiver#onWelcome}, which is no consent then.
+     */
+    default boolean isAdded() {
+        return false;
+    }
+
+    /**
      * The servers whose data directories this one has accepted, also in earlier runs. Empty if groups with other members share the
      * transport.
      */

@@ -36,7 +36,7 @@ public interface Transport extends AutoCloseable {
      * <p>The transport reaches members at their addresses in the configuration, or at configured ones. It refuses removed
      * servers after a while. Until then they may still learn of their removal.
      *
-     * <p>Never blocks. May be called from any thread.
+     * <p>Never blocks. May be called from any thread. A transport with an {@link #identification} gets the first call before {@link #start}.
      */
     default void updateMembers(Configuration configuration) {}
 

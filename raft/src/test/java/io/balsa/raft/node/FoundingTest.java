@@ -55,7 +55,8 @@ class FoundingTest {
     private int recorded;
 
     private MembershipWatch membership(Set<NodeId> absent) {
-        Founding founding = new Founding(N1, "orders", List.of(N2, N3), absent, identification, () -> recorded++, 0);
+        Founding founding =
+                new Founding(N1, "orders", List.of(N2, N3), absent, identification, () -> recorded++, () -> {}, 0);
         return new MembershipWatch(N1, "orders", Optional.of(founding), exclusion -> {}, MemberCommands.TOOL);
     }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -16,10 +17,16 @@ final class EditedLists {
 
     private final Cluster cluster;
     private final SplittableRandom random;
+    private Optional<Configuration> rolledOut = Optional.empty();
 
     EditedLists(Cluster cluster) {
         this.cluster = cluster;
         this.random = cluster.world().random("edited lists");
+    }
+
+    /** Gives every later start this list, also that of a new server which should have been told to join. */
+    void rollOut(Configuration list) {
+        rolledOut = Optional.of(list);
     }
 
     /**
@@ -28,6 +35,9 @@ final class EditedLists {
      * @param joins whether the server has joined the group, and needs no list
      */
     Configuration listFor(SimulatedNode node, boolean joins) {
+        if (rolledOut.isPresent()) {
+            return rolledOut.get();
+        }
         Configuration usual = joins ? Configuration.EMPTY : Configuration.of(cluster.firstVoters());
         boolean hasData = node.disk().hardState().term() > 0;
         boolean isEdited = cluster.plan().kinds().contains(Fault.EDITED_LIST)

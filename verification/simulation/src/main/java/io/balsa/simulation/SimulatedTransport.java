@@ -3,6 +3,7 @@ package io.balsa.simulation;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.BootstrapVerdict;
 import io.balsa.raft.network.MalformedFrameException;
 import io.balsa.raft.network.PeerCodec;
 import io.balsa.raft.port.Identification;
@@ -39,6 +40,7 @@ final class SimulatedTransport implements Transport, Identification {
     private Configuration members = Configuration.EMPTY;
     private Stage stage = Stage.MEMBER;
     private Receiver receiver;
+    private boolean isAdded;
     private boolean closed;
 
     /** @param gone whether the process has ended */
@@ -83,6 +85,15 @@ final class SimulatedTransport implements Transport, Identification {
         if (hasEnded() || receiver == null || caller.hasEnded()) {
             return;
         }
+        // A removed server is rejected for good, here by its directory.
+        BootstrapVerdict bootstrap =
+                caller.stage == Stage.FOUNDING && !members.removed().contains(caller.self.id())
+                        ? BootstrapVerdict.of(stage, members, caller.self.id())
+                        : BootstrapVerdict.CONSENT;
+        boolean hasAdded = bootstrap == BootstrapVerdict.ADDED;
+        if (bootstrap != BootstrapVerdict.CONSENT && !hasAdded) {
+            return;
+        }
         KnownPeers.Verdict verdict = directory
                 .knownPeers()
                 .meet(
@@ -94,7 +105,7 @@ final class SimulatedTransport implements Transport, Identification {
                 .sendRequest(
                         self.index(),
                         caller.self.index(),
-                        () -> caller.self.onTransport(there -> there.answeredBy(this, verdict)));
+                        () -> caller.self.onTransport(there -> there.answeredBy(this, verdict, hasAdded)));
         if (verdict == KnownPeers.Verdict.KNOWN) {
             directory.letIn(caller.self.id(), caller.directory);
             cluster.gates()
@@ -104,7 +115,7 @@ final class SimulatedTransport implements Transport, Identification {
         }
     }
 
-    private void answeredBy(SimulatedTransport peer, KnownPeers.Verdict verdict) {
+    private void answeredBy(SimulatedTransport peer, KnownPeers.Verdict verdict, boolean hasAdded) {
         if (hasEnded() || peer.hasEnded()) {
             return;
         }
@@ -123,6 +134,7 @@ final class SimulatedTransport implements Transport, Identification {
                             verdict.name()));
         } else if (own == KnownPeers.Verdict.KNOWN) {
             links.put(id, peer);
+            isAdded |= hasAdded;
             receiver.onWelcome(id);
         }
     }
@@ -147,6 +159,11 @@ final class SimulatedTransport implements Transport, Identification {
     @Override
     public void reached(Stage newStage) {
         stage = newStage;
+    }
+
+    @Override
+    public boolean isAdded() {
+        return isAdded;
     }
 
     @Override

@@ -9,17 +9,36 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Three simulated servers without clients or random faults. A test injects the faults, and the usual invariants are checked. */
+/** Simulated servers without clients or random faults. A test injects the faults, and the usual invariants are checked. */
 final class ScriptedCluster {
     private static final int SPARES = 2;
     private static final long DELAY_NANOS = 1_000_000;
 
     final Cluster cluster;
-    private final World world = new World(1, new Trace(0, Optional.empty()));
+    private final World world;
 
     ScriptedCluster() {
+        this(3, 1);
+    }
+
+    ScriptedCluster(int servers, long seed) {
+        world = new World(seed, new Trace(0, Optional.empty()));
         FaultPlan plan = new FaultPlan(
-                3, SPARES, 0, Set.of(), DELAY_NANOS, 0, 0, DELAY_NANOS, 0, 0, DELAY_NANOS, 1_000, 10, 1 << 20, false);
+                servers,
+                SPARES,
+                0,
+                Set.of(),
+                DELAY_NANOS,
+                0,
+                0,
+                DELAY_NANOS,
+                0,
+                0,
+                DELAY_NANOS,
+                1_000,
+                10,
+                1 << 20,
+                false);
         cluster = new Cluster(world, SimulationOptions.defaults(), plan);
         cluster.nodes().forEach(SimulatedNode::start);
         settle();
@@ -54,7 +73,7 @@ final class ScriptedCluster {
                 .doesNotContain(voter.id());
     }
 
-    private void change(MembershipChange change) {
+    void change(MembershipChange change) {
         for (SimulatedNode node : cluster.nodes()) {
             CompletableFuture<?> unused = node.submit(new ClientRequest.ChangeMembership(change));
         }

@@ -3,6 +3,7 @@ package io.balsa.simulation.planted;
 import io.balsa.raft.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulatedGroups;
+import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedStores;
@@ -35,6 +36,7 @@ final class BugSearch {
             case PARTITIONS -> SimulatedPartitions.run(seed);
             case MEMBER_LISTS -> SimulatedMemberLists.run(seed);
             case IDLE_GROUPS -> SimulatedIdleGroups.run(seed, true);
+            case GROWTH -> SimulatedGrowth.run(seed);
             case GROUPS -> SimulatedGroups.run(seed);
         };
     }

@@ -38,6 +38,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         STORES,
         PARTITIONS,
         GROUPS,
+        GROWTH,
         IDLE_GROUPS,
         MEMBER_LISTS
     }
@@ -45,6 +46,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
     Scenario scenario() {
         if (name.startsWith("store ")) {
             return Scenario.STORES;
+        }
+        if (name.startsWith("growing cluster ")) {
+            return Scenario.GROWTH;
         }
         if (name.startsWith("group ")) {
             return Scenario.GROUPS;

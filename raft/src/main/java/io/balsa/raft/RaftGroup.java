@@ -443,7 +443,8 @@ public final class RaftGroup<M> implements AutoCloseable {
          * @throws IllegalArgumentException if a setting is wrong; the message names it
          * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is in use, is damaged, or belongs
          *     to another node
-         * @throws io.balsa.raft.port.StorageException if the log or the snapshot is corrupt, or the state can't be restored
+         * @throws io.balsa.raft.port.StorageException if the log or the snapshot is corrupt, the state can't be restored, or another kind of state has
+         *     written data from which this one can't start
          * @throws java.io.UncheckedIOException if the node can't listen on its address
          */
         public RaftGroup<M> start() {
@@ -470,8 +471,9 @@ public final class RaftGroup<M> implements AutoCloseable {
             connections.serve(port.clients());
             GroupPeers peers = GroupPeers.over(connections, options, applicationVersion);
             connections.setMemberCommands(new GroupMemberCommands());
-            RaftNode node =
-                    parts.start(builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
+            RaftNode node = parts.start(
+                    replica.kind(),
+                    builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
             return assembly.begin(node, options, peers, parts::close);
         }
     }

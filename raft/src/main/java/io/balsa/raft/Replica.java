@@ -6,6 +6,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.GroupLayout;
+import io.balsa.raft.storage.StateKind;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,7 +52,14 @@ record Replica<M>(
 
     /** Whether the application has given a {@link StateMachine}, which answers queries itself. */
     boolean hasOwnQueries() {
-        return store.isEmpty() && !(machine instanceof ReplicatedStateMachine);
+        return kind() == StateKind.STATE_MACHINE;
+    }
+
+    StateKind kind() {
+        if (store.isPresent()) {
+            return StateKind.DISK_STATE;
+        }
+        return machine instanceof ReplicatedStateMachine ? StateKind.REPLICATED_STATE : StateKind.STATE_MACHINE;
     }
 
     /** See {@link DiskMachine#visibleIndex}; 0 for a state in memory, which is never ahead of its node. */

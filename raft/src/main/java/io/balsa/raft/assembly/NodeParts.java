@@ -14,6 +14,7 @@ import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.LogKinds;
+import io.balsa.raft.storage.StateKind;
 import io.balsa.raft.threads.LoopTaskRunner;
 import java.util.List;
 import java.util.Map;
@@ -125,15 +126,16 @@ public final class NodeParts implements AutoCloseable {
      *
      * @param description sets the state machine, members and options
      * @throws java.io.UncheckedIOException if the node can't listen on its address
-     * @throws io.balsa.raft.port.StorageException if the log, the vote or the snapshots are damaged
+     * @throws io.balsa.raft.port.StorageException if the log, the vote or the snapshots are corrupt, or those of another kind of state
      */
-    public RaftNode start(UnaryOperator<RaftNode.Builder> description) {
+    public RaftNode start(StateKind kind, UnaryOperator<RaftNode.Builder> description) {
         // Must come before any change of the data: if this node was started twice by mistake, the second one fails
         // here.
         transport.listen();
         // Must come before the node starts, because the transport sends the mark to each peer when it connects.
         data.directory().ifPresent(directory -> transport.marked(directory.markStart()));
         NodeData.Storage storage = data.openStorage(parts, settings.logStorage);
+        data.directory().ifPresent(directory -> kind.check(directory.path(), storage.log(), storage.snapshots()));
         NodeId id = data.id();
         RaftNode node = keep(
                 "node",
@@ -150,6 +152,7 @@ public final class NodeParts implements AutoCloseable {
                         .build());
         // It closes them itself, or leaves them open when one of its threads still writes.
         parts.release(storage::owns);
+        data.directory().ifPresent(directory -> kind.recordIn(directory.path()));
         warnOfDelays(node);
         node.start();
         if (id.isOnNewDisk() && node.members().isEmpty()) {

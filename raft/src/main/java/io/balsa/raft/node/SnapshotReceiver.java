@@ -40,9 +40,10 @@ final class SnapshotReceiver implements AutoCloseable {
         } catch (IOException | StorageException failure) {
             if (!failed) {
                 LOG.warn(
-                        "the snapshot at index {} of {} could not be stored; waiting for it to be sent again",
+                        "the snapshot at index {} of {} could not be stored; waiting for it to be sent again: {}",
                         part.snapshot().metadata().index(),
                         part.from(),
+                        failure.getMessage(),
                         failure);
             }
             failed = true;

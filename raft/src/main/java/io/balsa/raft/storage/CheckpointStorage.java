@@ -5,6 +5,7 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
+import java.io.BufferedInputStream;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
  * to its index, or that a received checkpoint of that index is. What is sent and received are checkpoints. Thread-safe.
  */
 final class CheckpointStorage implements SnapshotStorage, Checkpoints {
-    /** The start of a marker; the sessions of the group follow. No state in memory takes it for one of its formats. */
-    static final byte[] MARKER = {-1, -1, -1, -1};
+    /** The start of a marker; the sessions of the group follow. */
+    private static final byte[] MARKER = {-1, -1, -1, -1};
 
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
@@ -175,6 +176,15 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         } catch (IOException e) {
             throw DurableFiles.writeFailure("receive a checkpoint for", directory.store(), e);
         }
+    }
+
+    /** Skips the start of a marker. Returns false, and consumes nothing, if the snapshot begins otherwise. */
+    static boolean skipMarker(BufferedInputStream snapshot) throws IOException {
+        boolean isMarker = FormerLog.startsWith(snapshot, MARKER);
+        if (isMarker) {
+            snapshot.skipNBytes(MARKER.length);
+        }
+        return isMarker;
     }
 
     static byte[] markerWith(byte[] sessions) {

@@ -28,6 +28,7 @@ final class DirectoryFailures {
             DataDirectory.KNOWN_PEERS,
             DataDirectory.KNOWN_PEERS + "-lineages",
             DataDirectory.KNOWN_PEERS + "-formats",
+            StateKind.FILE,
             "has-users");
 
     /**

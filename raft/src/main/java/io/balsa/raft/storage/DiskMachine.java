@@ -12,6 +12,7 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -393,11 +394,15 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
     }
 
-    /** Gets a marker: at the start, when the store is at it or beyond, or that of a received checkpoint. A {@link FormerLog} has no sessions. */
+    /**
+     * Takes only the sessions of a snapshot: the store is at its index or beyond, or a checkpoint was received. It is a marker, or the snapshot of a
+     * state in memory that this store has replaced, which begins with the sessions. A {@link FormerLog} has none.
+     */
     @Override
     public void restore(InputStream input) throws IOException {
-        input.skipNBytes(CheckpointStorage.MARKER.length);
-        sessions.restore(input).transferTo(OutputStream.nullOutputStream());
+        BufferedInputStream snapshot = new BufferedInputStream(input);
+        CheckpointStorage.skipMarker(snapshot);
+        sessions.restore(snapshot).transferTo(OutputStream.nullOutputStream());
     }
 
     @Override

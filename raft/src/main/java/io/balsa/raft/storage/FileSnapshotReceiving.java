@@ -6,6 +6,8 @@ import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -165,6 +167,10 @@ final class FileSnapshotReceiving implements SnapshotStorage.Receiving {
                 "nothing is stored behind the end of a snapshot: %d bytes at %d",
                 data.length,
                 nextOffset());
+        if (nextOffset() == 0 && CheckpointManifest.beginsAt(new BufferedInputStream(new ByteArrayInputStream(data)))) {
+            throw new IOException(
+                    "the leader's snapshot is a checkpoint of a DiskState; give all members the same kind of state");
+        }
         try {
             output.write(data, 0, data.length);
         } catch (StorageException e) {

@@ -93,14 +93,18 @@ public final class FormerLog {
         endGeneration.run();
     }
 
+    /** Reads the owner of the store, an empty string for a state in memory. Empty for any other snapshot, of which it consumes nothing. */
+    static Optional<String> ownerAt(BufferedInputStream snapshot) throws IOException {
+        return beginsAt(snapshot) ? Optional.of(new FormerLog(snapshot).storeOwner) : Optional.empty();
+    }
+
     /** The group that has written the store, if the latest snapshot is the first of a restored group. */
     static Optional<String> storeOwner(SnapshotStorage markers) {
         if (markers.latest().isEmpty()) {
             return Optional.empty();
         }
         try (BufferedInputStream marker = openLatest(markers)) {
-            Optional<String> owner =
-                    beginsAt(marker) ? Optional.of(new FormerLog(marker).storeOwner) : Optional.empty();
+            Optional<String> owner = ownerAt(marker);
             if (owner.filter(String::isEmpty).isPresent()) {
                 throw new StorageException(
                         "the restored data is that of a state in memory; start this member with one");

@@ -10,7 +10,6 @@ import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -59,11 +58,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
 
     /** Whether the files of a directory show that it is an application's. That of a {@code RaftGroup} in memory does not. */
     public static boolean hasStoreOrSharedLog(Path directory) {
-        return hasStore(directory) || !nameOf(directory).isEmpty();
-    }
-
-    private static boolean hasStore(Path directory) {
-        return Files.isDirectory(GroupLayout.storeOf(directory).store().getParent());
+        return StateKind.usesStore(directory) || !nameOf(directory).isEmpty();
     }
 
     /** The name of the group on a host of many groups; empty for other directories. */
@@ -111,7 +106,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
                     entry.timeMillis(),
                     Configuration.of(List.of(NodeId.of(owner.nodeId()))));
         }
-        if (hasStore(directory) && FormerLog.storeOwner(snapshots).isPresent()) {
+        if (StateKind.usesStore(directory) && FormerLog.storeOwner(snapshots).isPresent()) {
             throw new StorageException(directory + " was restored, and has not run since");
         }
         return snapshot.orElseThrow(() -> new StorageException(directory + " has no entries"));
@@ -126,7 +121,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     public void seed(Path target, SnapshotMetadata first, OutputStream output) throws IOException {
         long snapshotIndex = snapshot.map(SnapshotMetadata::index).orElse(0L);
         String storeOwner = "";
-        if (hasStore(directory)) {
+        if (StateKind.usesStore(directory)) {
             storeOwner = GroupLayout.storeOwner(owner.clusterId(), group);
             GroupLayout.storeOf(directory).copyTo(GroupLayout.storeOf(target), snapshotIndex);
         }

@@ -24,6 +24,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
+import io.balsa.raft.storage.StateKind;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import java.time.Duration;
@@ -105,14 +106,15 @@ final class NodeAssembly {
         transport.setForwarding();
         transport.setMaxStateBytes(description.maxStateBytes);
         transport.setCommandFormat(FormatVersions.COMMAND);
-        RaftNode node = parts.start(builder -> builder.transport(description.transport.apply(transport))
-                .stateMachine(stateMachine)
-                .onRoleChange(description.roleListener)
-                .executor(ApplicationThreads.shared())
-                .daemon(description.daemon)
-                .clientAddress(clientAddress)
-                .memory(memory)
-                .options(options));
+        RaftNode node =
+                parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
+                        .stateMachine(stateMachine)
+                        .onRoleChange(description.roleListener)
+                        .executor(ApplicationThreads.shared())
+                        .daemon(description.daemon)
+                        .clientAddress(clientAddress)
+                        .memory(memory)
+                        .options(options));
         commands.join(node, transport);
         if (description.restoringLostMembers) {
             parts.keep(

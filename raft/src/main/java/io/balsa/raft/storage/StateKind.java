@@ -1,0 +1,136 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.SnapshotStorage;
+import io.balsa.raft.port.StorageException;
+import io.balsa.raft.sessions.GroupSessions;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The kinds of state that run on a data directory, and which of them may follow another.
+ *
+ * <p>All states of an application take the same commands, but each reads only its own snapshots. So the kind may change only where the log rebuilds the
+ * state. A snapshot shows whether it is that of a store, but a {@code StateMachine} may write any bytes. So the file {@code state-kind} records the kind
+ * that ran last. A directory that was restored, or that an earlier version wrote, gets it at its next start.
+ */
+public enum StateKind {
+    COORDINATION("the coordination service"),
+    REPLICATED_STATE("a ReplicatedState"),
+    STATE_MACHINE("a StateMachine"),
+    DISK_STATE("a DiskState");
+
+    static final String FILE = "state-kind";
+    private static final String HEADER = "balsa-state-kind 1";
+
+    private final String text;
+
+    StateKind(String text) {
+        this.text = text;
+    }
+
+    /**
+     * Checks that this kind gets the whole state from a directory. Changes nothing.
+     *
+     * @throws StorageException if it does not
+     */
+    public void check(Path directory, LogStorage log, SnapshotStorage snapshots) {
+        Optional<StateKind> former = recordedIn(directory);
+        Optional<SnapshotDescription> latest = snapshots.latest();
+        boolean hasData = latest.isPresent() || log.lastIndex() > 0;
+        if (hasData && former.isPresent() && (former.get() == COORDINATION) != (this == COORDINATION)) {
+            throw rejection("the data", former.get().text, directory, unlessCompatible(directory));
+        }
+        if (latest.isEmpty() || former.equals(Optional.of(this))) {
+            return;
+        }
+        try (BufferedInputStream snapshot = new BufferedInputStream(snapshots.read(latest.get()))) {
+            Optional<String> owner = FormerLog.ownerAt(snapshot);
+            String data = owner.isPresent() ? "the restored data" : "the snapshot";
+            boolean isOfStore = owner.isPresent() ? !owner.get().isEmpty() : isMarker(snapshot, directory);
+            if (isOfStore && this != DISK_STATE) {
+                throw rejection(data, DISK_STATE.text, directory, "");
+            }
+            if (!isOfStore && !followsMemory(former, directory, log, latest.get())) {
+                String kind = former.filter(ran -> ran != DISK_STATE)
+                        .map(ran -> ran.text)
+                        .orElse("a state in memory");
+                throw rejection(data, kind, directory, this == DISK_STATE ? "" : unlessCompatible(directory));
+            }
+        } catch (IOException unreadable) {
+            // Without a record, the node reads it next, and reports the corruption or falls back to the log.
+            if (former.isPresent()) {
+                throw rejection("the snapshot", former.get().text, directory, "");
+            }
+        }
+    }
+
+    /** Whether this kind can start from the snapshot of a state in memory. */
+    private boolean followsMemory(
+            Optional<StateKind> former, Path directory, LogStorage log, SnapshotDescription snapshot) {
+        if (this == DISK_STATE) {
+            return usesStore(directory)
+                    || (log.firstIndex() == 1
+                            && log.lastIndex() >= snapshot.metadata().index());
+        }
+        // A change to a store is rolled back. Only the snapshot of a ReplicatedState has a header that is verified.
+        return former.isEmpty() || (former.get() == DISK_STATE && this == REPLICATED_STATE);
+    }
+
+    /** A marker without sessions is four bytes, which a {@code StateMachine} may have written too. */
+    private static boolean isMarker(BufferedInputStream snapshot, Path directory) throws IOException {
+        if (!CheckpointStorage.skipMarker(snapshot)) {
+            return false;
+        }
+        GroupSessions sessions = new GroupSessions();
+        return sessions.restore(snapshot).read() < 0 && (sessions.isUsed() || usesStore(directory));
+    }
+
+    private StorageException rejection(String data, String formerKind, Path directory, String more) {
+        return new StorageException(
+                data + " is that of " + formerKind + ", so " + text + " can't start from " + directory
+                        + ". The data is unchanged: start this node with its former kind of state. To change the kind, start a new"
+                        + " group in other directories, and propose the data there" + more);
+    }
+
+    private static String unlessCompatible(Path directory) {
+        return ". Only if this state reads the same commands and snapshots, delete " + directory.resolve(FILE);
+    }
+
+    /** Records durably that this kind runs on a directory. Call it once the state is restored, so that a failed start leaves no wrong record. */
+    public void recordIn(Path directory) {
+        if (!recordedIn(directory).equals(Optional.of(this))) {
+            try {
+                LinesFile.write(directory.resolve(FILE), HEADER, List.of(name()), Syncer.DISK);
+            } catch (IOException e) {
+                throw DurableFiles.writeFailure("write", directory.resolve(FILE), e);
+            }
+        }
+    }
+
+    /** Whether a directory has a store, and no other kind of state has run there since. */
+    static boolean usesStore(Path directory) {
+        return Files.isDirectory(GroupLayout.storeOf(directory).store().getParent())
+                && recordedIn(directory).orElse(DISK_STATE) == DISK_STATE;
+    }
+
+    private static Optional<StateKind> recordedIn(Path directory) {
+        Path file = directory.resolve(FILE);
+        try {
+            return Files.exists(file)
+                    ? Optional.of(valueOf(String.join("\n", LinesFile.read(file, HEADER))))
+                    : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StorageException(
+                    "can't read " + file + ": " + e
+                            + ". If the kind of state has not changed, delete the file, and the node"
+                            + " writes it again",
+                    e);
+        }
+    }
+}

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.ForwardingTransport;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,10 +66,26 @@ class GrowthWithoutJoinTest extends GroupFixture {
         assertThat(wordsOf(start(first))).containsEntry("tea", "3");
     }
 
+    /** Early versions did not record their initial members. A restored copy has met none of its voters either. */
     @Test
-    void aMemberThatJoinsWithAnEmptyDirectoryRejectsThem() {
-        start(members.builder("n1", data.resolve("unmounted")).join().state(Words::new));
-        assertRejected(startNewNodes(), "does not know its members yet");
+    void aMemberThatTakesThemForVotersRejectsThemInBothDirections() throws Exception {
+        Files.delete(data.resolve("n1/founders"));
+        try (CapturedWarnings warnings = new CapturedWarnings()) {
+            List<RaftGroup<Words>> others = startNewNodes();
+            start(builder("n1"));
+            assertRejected(others, "has no data");
+            await(() -> warnings.messages().stream()
+                    .anyMatch(line -> line.matches("can't connect to node n2 .* voter n2 has no data.*")));
+        }
+    }
+
+    @Test
+    void nodesThatJoinWithoutDataMayStillBeInitialMembers() throws Exception {
+        RaftGroup<Words> first =
+                start(members.builder("n1", data.resolve("new")).state(Words::new));
+        start(builder("n2").join());
+        start(builder("n3").join());
+        assertThat(wordsOf(first)).isEmpty();
     }
 
     @Test

@@ -7,9 +7,9 @@ import io.balsa.raft.port.Identification;
 /**
  * A server's response to a peer that has no data, and wants to bootstrap a cluster with it.
  *
- * <p>Only a server that knows the peer as a voter consents. A later member becomes a voter only after it has caught up, so a voter without data is an
- * initial member, or has lost its directory, which {@code KnownPeers} detects. Any other peers could form a majority of their own list, and elect a
- * leader with an empty log.
+ * <p>A server with data consents only to a voter that it has met. The initial members meet before any of them has data, and a later member becomes a
+ * voter only after it has caught up. So that peer is a slow initial member, or has lost its directory, which {@code KnownPeers} detects. Any other peers
+ * could form a majority of their own list, and elect a leader with an empty log.
  */
 public enum BootstrapVerdict {
     CONSENT,
@@ -19,19 +19,29 @@ public enum BootstrapVerdict {
     NOT_A_MEMBER,
     /** This server bootstraps too, from a list without the peer. */
     NOT_LISTED,
-    /** This server does not know the members yet. */
+    /** The peer is a voter that this server has never met, so it can't tell whether the peer has lost its data. */
+    NOT_MET,
+    /** This server belongs to a cluster, and does not know its members yet. */
     UNKNOWN;
 
-    /** The verdict of a server in this stage, which knows these members. */
-    public static BootstrapVerdict of(Identification.Stage stage, Configuration members, NodeId peer) {
-        if (stage == Identification.Stage.JOINING || members.isEmpty()) {
-            return UNKNOWN;
-        }
-        if (members.isVoter(peer)) {
+    /**
+     * The verdict of a server in this stage, which knows these members.
+     *
+     * @param hasMet whether it knows a data directory under the ID of the peer
+     */
+    public static BootstrapVerdict of(Identification.Stage stage, Configuration members, NodeId peer, boolean hasMet) {
+        if (stage == Identification.Stage.JOINING) {
+            // It knows that it began without data, like an initial member, and may be listed as one.
             return CONSENT;
         }
+        if (members.isEmpty()) {
+            return UNKNOWN;
+        }
         if (stage == Identification.Stage.FOUNDING) {
-            return NOT_LISTED;
+            return members.isVoter(peer) ? CONSENT : NOT_LISTED;
+        }
+        if (members.isVoter(peer)) {
+            return hasMet ? CONSENT : NOT_MET;
         }
         return members.isMember(peer) ? ADDED : NOT_A_MEMBER;
     }

@@ -150,9 +150,9 @@ final class GroupTable implements Introductions.Groups {
     }
 
     @Override
-    public BootstrapVerdict judgeBootstrap(NodeId peer) {
+    public BootstrapVerdict judgeBootstrap(NodeId peer, boolean hasMet) {
         NettyGroupTransport only = all.get(NettyGroupTransports.ONLY_GROUP);
-        return only == null ? BootstrapVerdict.CONSENT : only.judgeBootstrap(peer);
+        return only == null ? BootstrapVerdict.CONSENT : only.judgeBootstrap(peer, hasMet);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class Introductions {
         }
 
         /** A server with many groups consents to the connection; each of its groups decides about its own bootstrap. */
-        default BootstrapVerdict judgeBootstrap(NodeId peer) {
+        default BootstrapVerdict judgeBootstrap(NodeId peer, boolean hasMet) {
             return BootstrapVerdict.CONSENT;
         }
     }
@@ -119,7 +119,11 @@ final class Introductions {
     }
 
     BootstrapVerdict judgeBootstrap(NodeId peer) {
-        return groups.judgeBootstrap(peer);
+        return groups.judgeBootstrap(peer, knownPeers.hasMet(peer));
+    }
+
+    boolean isFounding() {
+        return groups.areFounding();
     }
 
     /** Why a peer that wants to bootstrap a cluster may not connect; empty if it may. The peer retries. */
@@ -136,10 +140,14 @@ final class Introductions {
             case UNKNOWN ->
                 mustJoin(
                         peer,
-                        "node " + self.nodeId() + " is joining " + cluster
-                                + ", and does not know its members yet; if the"
-                                + " cluster is new, start all initial members without joining; if it exists without node "
-                                + peer + ",");
+                        cluster + " exists already, and node " + self.nodeId()
+                                + " does not know its members yet; unless node " + peer + " is one,");
+            case NOT_MET ->
+                Optional.of(new Objection(
+                        HelloReply.Verdict.UNKNOWN_NODE,
+                        cluster + " exists already, and its voter " + peer
+                                + " has no data; if the cluster was restored from a copy," + " restore that on node "
+                                + peer + " too; otherwise start the members that have met it"));
         };
     }
 

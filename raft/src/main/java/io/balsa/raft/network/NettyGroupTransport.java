@@ -171,12 +171,16 @@ final class NettyGroupTransport implements Transport, Identification {
     }
 
     @Override
-    public void reached(Stage newStage) {
+    public synchronized void reached(Stage newStage) {
+        if (newStage == Stage.JOINING) {
+            // Before the stage: by the list of an abandoned bootstrap, a peer that joins too would be a wiped voter.
+            members = Configuration.EMPTY;
+        }
         stage = newStage;
     }
 
-    synchronized BootstrapVerdict judgeBootstrap(NodeId peer) {
-        return BootstrapVerdict.of(stage, members, peer);
+    synchronized BootstrapVerdict judgeBootstrap(NodeId peer, boolean hasMet) {
+        return BootstrapVerdict.of(isAdded ? Stage.MEMBER : stage, members, peer, hasMet);
     }
 
     void added() {

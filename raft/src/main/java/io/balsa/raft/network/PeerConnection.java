@@ -307,7 +307,7 @@ final class PeerConnection {
             }
             Optional<String> objection;
             try {
-                objection = all.objection(peer, PeerHandshake.introduction(welcome.reply()));
+                objection = all.objection(peer, welcome.reply());
             } catch (MalformedFrameException e) {
                 onRefused("MALFORMED", "it answered with " + e.getMessage());
                 return null;

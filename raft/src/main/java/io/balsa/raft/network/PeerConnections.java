@@ -415,7 +415,14 @@ final class PeerConnections {
     }
 
     /** Why this server refuses the data directory of a peer that has accepted the connection; empty if it does not. */
-    Optional<String> objection(NodeId peer, Introduction introduction) {
+    Optional<String> objection(NodeId peer, HelloReply reply) throws MalformedFrameException {
+        if (reply.getFounding() && introductions.judgeBootstrap(peer) == BootstrapVerdict.NOT_MET) {
+            // Its directory must not be remembered, or it would count as met when it connects.
+            return introductions
+                    .objectionToBootstrap(peer, BootstrapVerdict.NOT_MET)
+                    .map(Introductions.Objection::text);
+        }
+        Introduction introduction = PeerHandshake.introduction(reply);
         return introduction.storeId().length == 0
                 ? Optional.empty()
                 : introductions.reach(peer, introduction).map(Introductions.Objection::text);

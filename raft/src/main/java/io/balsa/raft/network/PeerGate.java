@@ -127,8 +127,10 @@ final class PeerGate {
             return refuse(
                     peer.value(), objection.get().verdict(), objection.get().text());
         }
-        HelloReply accepted =
-                reply.toBuilder().setAdded(bootstrap == BootstrapVerdict.ADDED).build();
+        HelloReply accepted = reply.toBuilder()
+                .setFounding(introductions.isFounding())
+                .setAdded(bootstrap == BootstrapVerdict.ADDED)
+                .build();
         return welcome(peer, hello, channel, bootId, accepted, present);
     }
 

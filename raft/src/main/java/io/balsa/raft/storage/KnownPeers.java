@@ -312,6 +312,11 @@ public final class KnownPeers {
         return accepted;
     }
 
+    /** Whether a peer's name is known with any data directory, or was given up. */
+    public synchronized boolean hasMet(NodeId peer) {
+        return directories.containsKey(peer);
+    }
+
     /** Whether a peer's name is known with another data directory. */
     public synchronized boolean isStranger(NodeId peer, byte[] storeId) {
         Known known = directories.get(peer);

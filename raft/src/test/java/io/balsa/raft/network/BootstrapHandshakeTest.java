@@ -8,6 +8,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Identification.Stage;
+import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.storage.KnownPeers;
 import java.io.IOException;
@@ -52,10 +53,16 @@ class BootstrapHandshakeTest {
     }
 
     private HelloReply bootstrapAs(String peer) {
+        return greet(hello(peer).setFounding(true));
+    }
+
+    private static Hello.Builder hello(String peer) {
+        return RawConnection.peerHello("test", peer, NodeIdentity.randomId(), NodeIdentity.randomId());
+    }
+
+    private HelloReply greet(Hello.Builder hello) {
         try (RawConnection connection = new RawConnection(server.port())) {
-            return connection.greet(
-                    RawConnection.peerHello("test", peer, NodeIdentity.randomId(), NodeIdentity.randomId())
-                            .setFounding(true));
+            return connection.greet(hello);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -66,15 +73,14 @@ class BootstrapHandshakeTest {
         "FOUNDING, true,  voter,    WELCOME,      false, ''",
         "FOUNDING, true,  stranger, UNKNOWN_NODE, false, give all initial members the same list",
         "FOUNDING, false, voter,    UNKNOWN_NODE, false, does not know its members yet",
-        "JOINING,  false, stranger, UNKNOWN_NODE, false, does not know its members yet",
-        "JOINING,  true,  voter,    UNKNOWN_NODE, false, does not know its members yet",
+        "JOINING,  false, stranger, WELCOME,      false, ''",
         "MEMBER,   false, stranger, UNKNOWN_NODE, false, does not know its members yet",
-        "MEMBER,   true,  voter,    WELCOME,      false, ''",
+        "MEMBER,   true,  voter,    UNKNOWN_NODE, false, has no data",
         "MEMBER,   true,  learner,  WELCOME,      true,  ''",
         "MEMBER,   true,  stranger, UNKNOWN_NODE, false, exists already",
         "MEMBER,   true,  removed,  REMOVED,      false, was removed"
     })
-    void onlyAServerThatKnowsThePeerAsAVoterConsents(
+    void aServerThatMayHaveDataConsentsToNoNewPeer(
             Stage stage, boolean hasMembers, String peer, HelloReply.Verdict verdict, boolean isAdded, String reason) {
         group.updateMembers(hasMembers ? MEMBERS : Configuration.EMPTY);
         group.reached(stage);
@@ -84,6 +90,30 @@ class BootstrapHandshakeTest {
         assertThat(reply.getVerdict()).isEqualTo(verdict);
         assertThat(reply.getAdded()).isEqualTo(isAdded);
         assertThat(reply.getReason()).contains(reason);
+    }
+
+    @Test
+    void aSlowInitialMemberStillGetsConsentButNotAfterAWipe() {
+        group.updateMembers(MEMBERS);
+        group.reached(Stage.FOUNDING);
+        group.start(new RecordingReceiver());
+        Hello.Builder slow = hello("voter").setFounding(true);
+        greet(slow);
+
+        group.reached(Stage.MEMBER);
+        assertThat(greet(slow).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
+        assertThat(bootstrapAs("voter").getVerdict()).isEqualTo(HelloReply.Verdict.OTHER_DIRECTORY);
+    }
+
+    @Test
+    void aServerThatTurnsToJoiningJudgesNoPeerByItsList() {
+        group.updateMembers(MEMBERS);
+        group.start(new RecordingReceiver());
+        group.added();
+        group.reached(Stage.JOINING);
+
+        assertThat(bootstrapAs("voter").getReason()).contains("does not know its members yet");
+        assertThat(greet(hello("voter").setJoining(true)).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
     }
 
     @Test

@@ -85,11 +85,7 @@ final class SimulatedTransport implements Transport, Identification {
         if (hasEnded() || receiver == null || caller.hasEnded()) {
             return;
         }
-        // A removed server is rejected for good, here by its directory.
-        BootstrapVerdict bootstrap =
-                caller.stage == Stage.FOUNDING && !members.removed().contains(caller.self.id())
-                        ? BootstrapVerdict.of(stage, members, caller.self.id())
-                        : BootstrapVerdict.CONSENT;
+        BootstrapVerdict bootstrap = judgeBootstrap(caller);
         boolean hasAdded = bootstrap == BootstrapVerdict.ADDED;
         if (bootstrap != BootstrapVerdict.CONSENT && !hasAdded) {
             return;
@@ -115,8 +111,20 @@ final class SimulatedTransport implements Transport, Identification {
         }
     }
 
+    /** A removed server is rejected for good, here by its directory. */
+    private BootstrapVerdict judgeBootstrap(SimulatedTransport peer) {
+        NodeId id = peer.self.id();
+        return peer.stage == Stage.FOUNDING && !members.removed().contains(id)
+                ? BootstrapVerdict.of(
+                        isAdded ? Stage.MEMBER : stage,
+                        members,
+                        id,
+                        directory.knownPeers().hasMet(id))
+                : BootstrapVerdict.CONSENT;
+    }
+
     private void answeredBy(SimulatedTransport peer, KnownPeers.Verdict verdict, boolean hasAdded) {
-        if (hasEnded() || peer.hasEnded()) {
+        if (hasEnded() || peer.hasEnded() || judgeBootstrap(peer) == BootstrapVerdict.NOT_MET) {
             return;
         }
         NodeId id = peer.self.id();
@@ -158,6 +166,9 @@ final class SimulatedTransport implements Transport, Identification {
 
     @Override
     public void reached(Stage newStage) {
+        if (newStage == Stage.JOINING) {
+            members = Configuration.EMPTY;
+        }
         stage = newStage;
     }
 

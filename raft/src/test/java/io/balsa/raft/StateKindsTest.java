@@ -179,6 +179,14 @@ class StateKindsTest extends GroupFixture {
     }
 
     @Test
+    void aStoreIsRolledBackOnlyToTheKindThatWroteTheSnapshot() throws Exception {
+        write(STATE_MACHINE);
+        assertWhole(DISK_STATE);
+        assertThatThrownBy(() -> start(REPLICATED_STATE)).hasMessageContaining("that of a StateMachine");
+        assertWhole(STATE_MACHINE);
+    }
+
+    @Test
     void aHostChecksEachOfItsGroups() throws Exception {
         RaftGroups host = members.addTo(RaftGroups.builder("n1"))
                 .dataDirectory(data)

@@ -32,7 +32,8 @@ final class DirectoryRestore {
                             "data directory " + target + " is not empty; move its content away first");
                 }
             }
-            for (String name : List.of(MembersFile.FOUNDERS, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
+            for (String name :
+                    List.of(MembersFile.FOUNDERS, StateKind.FILE, DataDirectory.LOG, DataDirectory.SNAPSHOTS)) {
                 if (Files.exists(backup.resolve(name))) {
                     copy(backup.resolve(name), target.resolve(name));
                 }

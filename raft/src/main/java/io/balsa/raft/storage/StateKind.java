@@ -17,7 +17,8 @@ import java.util.Optional;
  *
  * <p>All states of an application take the same commands, but each reads only its own snapshots. So the kind may change only where the log rebuilds the
  * state. A snapshot shows whether it is that of a store, but a {@code StateMachine} may write any bytes. So the file {@code state-kind} records the kind
- * that ran last. A directory that was restored, or that an earlier version wrote, gets it at its next start.
+ * that ran last, and for a store also the kind before it, whose snapshot may still be the latest. A directory that was restored,
+ * or that an earlier version wrote, gets it at its next start.
  */
 public enum StateKind {
     COORDINATION("the coordination service"),
@@ -40,7 +41,8 @@ public enum StateKind {
      * @throws StorageException if it does not
      */
     public void check(Path directory, LogStorage log, SnapshotStorage snapshots) {
-        Optional<StateKind> former = recordedIn(directory);
+        List<StateKind> recorded = recordedIn(directory);
+        Optional<StateKind> former = recorded.stream().findFirst();
         Optional<SnapshotDescription> latest = snapshots.latest();
         boolean hasData = latest.isPresent() || log.lastIndex() > 0;
         if (hasData && former.isPresent() && (former.get() == COORDINATION) != (this == COORDINATION)) {
@@ -56,10 +58,13 @@ public enum StateKind {
             if (isOfStore && this != DISK_STATE) {
                 throw rejection(data, DISK_STATE.text, directory, "");
             }
-            if (!isOfStore && !followsMemory(former, directory, log, latest.get())) {
-                String kind = former.filter(ran -> ran != DISK_STATE)
-                        .map(ran -> ran.text)
-                        .orElse("a state in memory");
+            Optional<StateKind> writer =
+                    recorded.stream().filter(kind -> kind != DISK_STATE).findFirst();
+            boolean follows = this == DISK_STATE
+                    ? usesStore(directory) || covers(log, latest.get())
+                    : writer.orElse(this) == this;
+            if (!isOfStore && !follows) {
+                String kind = writer.map(ran -> ran.text).orElse("a state in memory");
                 throw rejection(data, kind, directory, this == DISK_STATE ? "" : unlessCompatible(directory));
             }
         } catch (IOException unreadable) {
@@ -70,16 +75,8 @@ public enum StateKind {
         }
     }
 
-    /** Whether this kind can start from the snapshot of a state in memory. */
-    private boolean followsMemory(
-            Optional<StateKind> former, Path directory, LogStorage log, SnapshotDescription snapshot) {
-        if (this == DISK_STATE) {
-            return usesStore(directory)
-                    || (log.firstIndex() == 1
-                            && log.lastIndex() >= snapshot.metadata().index());
-        }
-        // A change to a store is rolled back. Only the snapshot of a ReplicatedState has a header that is verified.
-        return former.isEmpty() || (former.get() == DISK_STATE && this == REPLICATED_STATE);
+    private static boolean covers(LogStorage log, SnapshotDescription snapshot) {
+        return log.firstIndex() == 1 && log.lastIndex() >= snapshot.metadata().index();
     }
 
     /** A marker without sessions is four bytes, which a {@code StateMachine} may have written too. */
@@ -104,9 +101,13 @@ public enum StateKind {
 
     /** Records durably that this kind runs on a directory. Call it once the state is restored, so that a failed start leaves no wrong record. */
     public void recordIn(Path directory) {
-        if (!recordedIn(directory).equals(Optional.of(this))) {
+        Optional<StateKind> former = lastIn(directory);
+        if (!former.equals(Optional.of(this))) {
+            List<String> lines = this == DISK_STATE && former.isPresent()
+                    ? List.of(name(), former.get().name())
+                    : List.of(name());
             try {
-                LinesFile.write(directory.resolve(FILE), HEADER, List.of(name()), Syncer.DISK);
+                LinesFile.write(directory.resolve(FILE), HEADER, lines, Syncer.DISK);
             } catch (IOException e) {
                 throw DurableFiles.writeFailure("write", directory.resolve(FILE), e);
             }
@@ -116,15 +117,21 @@ public enum StateKind {
     /** Whether a directory has a store, and no other kind of state has run there since. */
     static boolean usesStore(Path directory) {
         return Files.isDirectory(GroupLayout.storeOf(directory).store().getParent())
-                && recordedIn(directory).orElse(DISK_STATE) == DISK_STATE;
+                && lastIn(directory).orElse(DISK_STATE) == DISK_STATE;
     }
 
-    private static Optional<StateKind> recordedIn(Path directory) {
+    private static Optional<StateKind> lastIn(Path directory) {
+        return recordedIn(directory).stream().findFirst();
+    }
+
+    private static List<StateKind> recordedIn(Path directory) {
         Path file = directory.resolve(FILE);
         try {
             return Files.exists(file)
-                    ? Optional.of(valueOf(String.join("\n", LinesFile.read(file, HEADER))))
-                    : Optional.empty();
+                    ? LinesFile.read(file, HEADER).stream()
+                            .map(StateKind::valueOf)
+                            .toList()
+                    : List.of();
         } catch (IOException | IllegalArgumentException e) {
             throw new StorageException(
                     "can't read " + file + ": " + e

@@ -19,6 +19,7 @@ import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestSeeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -183,8 +184,9 @@ class CommandsTest {
     // ---- export and import -----------------------------------------------------------------------------------------
 
     @Test
+    @Tag("random")
     void anImportBringsBackExactlyWhatWasExported() throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             byte[] value = new byte[random.nextInt(200)];

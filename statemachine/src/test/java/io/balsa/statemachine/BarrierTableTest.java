@@ -174,6 +174,7 @@ class BarrierTableTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("case-70")
+    @Tag("random")
     void itOpensLikeAModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<TestSession> handles = new ArrayList<>();

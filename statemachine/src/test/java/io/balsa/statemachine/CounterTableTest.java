@@ -177,6 +177,7 @@ class CounterTableTest {
     /** Compares the table with a model that has numbers of any size, also after snapshots. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void itCountsLikeAModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, BigInteger> model = new HashMap<>();

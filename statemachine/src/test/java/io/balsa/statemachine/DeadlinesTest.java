@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,6 +62,7 @@ class DeadlinesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void itOrdersLikeASortedSet(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         TreeSet<Expiring> model = new TreeSet<>(ORDER);

@@ -20,6 +20,7 @@ class DeterminismTest {
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("case-26")
     @Tag("case-70")
+    @Tag("random")
     void replicasAreEqualAtEveryIndex(long seed) {
         TestReplica first = new TestReplica();
         CoordinationStateMachine second = new CoordinationStateMachine();
@@ -44,6 +45,7 @@ class DeterminismTest {
     @Tag("case-56")
     @Tag("case-59")
     @Tag("slow")
+    @Tag("random")
     void aReplicaFromASnapshotContinuesLikeTheOthers(long seed) throws IOException {
         TestReplica first = new TestReplica();
         RandomWorkload workload = new RandomWorkload(seed, first);

@@ -8,6 +8,7 @@ import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.RenewLock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -138,6 +139,7 @@ class ExpiryTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void aServerThatIsRestoredBetweenStepsEndsTheSameThings(long seed) throws IOException {
         StateMachineLimits tiny = StateMachineLimits.DEFAULT.with(StateLimit.ENDED_AT_ONCE, 1);
         TestReplica first = new TestReplica(tiny).uses(FormatVersions.EIGHTH);

@@ -14,6 +14,7 @@ import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.WatchServices;
+import io.balsa.testrules.TestSeeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -117,8 +118,9 @@ class FormerStateTest {
     /** Clusters begin with states of earlier ones, also of restored ones, and several with the same state. */
     @Test
     @Tag("case-97")
+    @Tag("random")
     void eachClusterBeginsBeyondAllEarlierOnes() {
-        long seed = new Random().nextLong();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         Instant now = Instant.parse("2026-12-20T08:00:00Z");
         List<Long> states = new ArrayList<>(List.of(5_000L));
@@ -138,8 +140,9 @@ class FormerStateTest {
 
     @Test
     @Tag("case-97")
+    @Tag("random")
     void clustersWithTheSameStateDifferAlthoughTheClockIsWrong() {
-        long seed = new Random().nextLong();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         long former =
                 begin(5_000, Instant.parse("2026-12-20T08:00:00Z"), random).index();
@@ -155,8 +158,9 @@ class FormerStateTest {
     /** Small machines without a battery begin at such a time. The former cluster was founded, so its indexes are small. */
     @Test
     @Tag("case-97")
+    @Tag("random")
     void aClockThatBeganWithTheMachineIsNotUsed() {
-        long seed = new Random().nextLong();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         for (Instant start : List.of(Instant.parse("1970-01-01T00:01:00Z"), Instant.parse("2000-01-01T00:01:00Z"))) {
             long one = begin(5_000, start, random).index();

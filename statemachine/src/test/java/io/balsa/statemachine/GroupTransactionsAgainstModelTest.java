@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -76,6 +77,7 @@ class GroupTransactionsAgainstModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void groupsAgreeWithTheModelAfterEachStep(long seed) {
         random = new Random(seed);
         for (int step = 0; step < STEPS; step++) {

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ class IndexedTreeTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void agreesWithATreeMapWhileItGrowsAndShrinks(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         // Few hash codes fill the buckets.

@@ -57,6 +57,7 @@ class InvariantsTest {
     @Tag("case-81")
     @Tag("case-82")
     @Tag("slow")
+    @Tag("random")
     void holdAfterEveryEntry(long seed) throws InvalidProtocolBufferException {
         RandomWorkload workload = new RandomWorkload(seed, replica);
         for (int step = 0; step < STEPS; step++) {

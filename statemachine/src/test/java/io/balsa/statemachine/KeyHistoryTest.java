@@ -7,6 +7,7 @@ import io.balsa.statemachine.proto.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,6 +40,7 @@ class KeyHistoryTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void agreesWithAListOfAllChanges(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         long revision = 1;

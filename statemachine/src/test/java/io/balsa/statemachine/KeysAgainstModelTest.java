@@ -85,6 +85,7 @@ class KeysAgainstModelTest {
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("case-119")
     @Tag("slow")
+    @Tag("random")
     void bothAgreeAfterEveryEntry(long seed) {
         random = new SplittableRandom(seed);
         // So versions count from the beginning.

@@ -33,6 +33,7 @@ class LocksAgainstModelTest {
     @Tag("case-72")
     @Tag("case-73")
     @Tag("case-74")
+    @Tag("random")
     void bothAgreeAfterEveryEntry(long seed) throws InvalidProtocolBufferException {
         RandomWorkload workload = new RandomWorkload(seed, replica);
         for (int step = 0; step < STEPS; step++) {

@@ -69,6 +69,7 @@ class PlainCommandTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("slow")
+    @Tag("random")
     void agreesWithTheGeneralPathOnRandomAndMalformedCommands(long seed) {
         new Comparison(seed).run();
     }

@@ -34,6 +34,7 @@ class SnapshotInProgressTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("slow")
+    @Tag("random")
     void noCommandChangesAnEarlierCut(long seed) {
         cutBeforeEachStep(replica, 800, new RandomWorkload(seed, replica)::step);
     }
@@ -82,6 +83,7 @@ class SnapshotInProgressTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
+    @Tag("random")
     void commandsBetweenThePiecesOfASnapshotDoNotChangeIt(long seed) throws IOException {
         Runnable commands = randomCommands(seed);
         byte[] expected = replica.snapshot();

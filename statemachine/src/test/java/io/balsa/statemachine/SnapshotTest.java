@@ -100,6 +100,7 @@ class SnapshotTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("slow")
+    @Tag("random")
     void restoringGivesTheSameBytes(long seed) {
         RandomWorkload workload = new RandomWorkload(seed, replica);
         for (int step = 0; step < 500; step++) {
@@ -127,6 +128,7 @@ class SnapshotTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("slow")
+    @Tag("random")
     void everyFlippedBitAndEveryCutIsFound(long seed) {
         RandomWorkload workload = new RandomWorkload(seed, replica);
         for (int step = 0; step < 60; step++) {

@@ -26,6 +26,7 @@ class StateHeapTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("slow")
+    @Tag("random")
     void isTheSameAfterARestore(long seed) {
         StateMachineLimits limits =
                 StateMachineLimits.DEFAULT.with(StateLimit.EVENTS, 20).with(StateLimit.KEYS, 3);

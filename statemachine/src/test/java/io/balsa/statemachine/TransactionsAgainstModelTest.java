@@ -44,6 +44,7 @@ class TransactionsAgainstModelTest {
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("case-26")
     @Tag("slow")
+    @Tag("random")
     void bothAgreeAfterEveryTransaction(long seed) {
         TestReplica replica = new TestReplica();
         CoordinationStateMachine other = new CoordinationStateMachine();
@@ -123,6 +124,7 @@ class TransactionsAgainstModelTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("io.balsa.statemachine.Seeds#all")
     @Tag("slow")
+    @Tag("random")
     void aTransactionAtALimitDoesAllOrNothing(long seed) {
         TestReplica replica = new TestReplica(StateMachineLimits.DEFAULT
                 .with(StateLimit.KEYS, 3)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.testrules.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,8 +26,9 @@ class PoolRandomTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("random")
     void aRightInstanceIsChosenIfThereIsOne(LoadBalancingStrategy strategy) {
-        Random seeds = new Random();
+        Random seeds = new Random(TestSeeds.seed());
         for (int i = 0; i < RUNS; i++) {
             long seed = seeds.nextLong();
             try {

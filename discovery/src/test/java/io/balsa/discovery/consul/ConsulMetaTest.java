@@ -3,6 +3,7 @@ package io.balsa.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestSeeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
@@ -27,8 +28,9 @@ class ConsulMetaTest {
     }
 
     @Test
+    @Tag("random")
     void bringsBackWhatItWrites() {
-        long seed = new Random().nextLong();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             Map<String, String> metadata = new TreeMap<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.statemachine.session.InvalidRequestException;
+import io.balsa.testrules.TestSeeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,9 @@ class NodePathsTest {
     }
 
     @Test
+    @Tag("random")
     void tellDifferentNamesApartAndLeadBackToThem() {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         Map<String, String> names = new HashMap<>();
         for (int i = 0; i < 20_000; i++) {

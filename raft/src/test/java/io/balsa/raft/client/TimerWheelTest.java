@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.InvariantViolation;
+import io.balsa.testrules.TestSeeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimerWheelTest {
@@ -99,8 +101,9 @@ class TimerWheelTest {
     private record Expected(TimerWheel.Node node, long tick, int number) {}
 
     @Test
+    @Tag("random")
     void aWheelGivesTheSameTasksAsAList() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("TimerWheelTest: seed " + seed);
         Random random = new Random(seed);
         List<Expected> list = new ArrayList<>();

@@ -2,10 +2,12 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testrules.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After random operations, the window has the same content as a list. */
@@ -13,8 +15,9 @@ class EntryWindowTest {
     private static final int STEPS = 20_000;
 
     @Test
+    @Tag("random")
     void holdsTheSameEntriesAsAList() {
-        long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong());
+        long seed = Long.getLong("seed", TestSeeds.seed());
         System.out.println("holdsTheSameEntriesAsAList: -Dseed=" + seed);
         Random random = new Random(seed);
         long firstIndex = 1L + random.nextInt(1000);

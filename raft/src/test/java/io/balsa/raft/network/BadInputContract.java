@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -124,8 +125,9 @@ abstract class BadInputContract {
 
     @Test
     @Tag("case-85")
+    @Tag("random")
     void randomBytesInsteadOfTheHandshake() throws IOException {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("randomBytesInsteadOfTheHandshake: seed " + seed);
         Random random = new Random(seed);
         refuses("closed a", connection -> {
@@ -138,8 +140,9 @@ abstract class BadInputContract {
 
     @Test
     @Tag("case-85")
+    @Tag("random")
     void randomBytesAfterTheHandshake() throws IOException {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("randomBytesAfterTheHandshake: seed " + seed);
         Random random = new Random(seed);
         refuses("closed a", connection -> {

@@ -8,19 +8,22 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.proto.ClientRequestFrame;
 import io.balsa.raft.proto.ClientResponseFrame;
+import io.balsa.testrules.TestSeeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link CommonFrames} with the generated code. */
+@Tag("random")
 class CommonFramesTest {
     private static final long[] IDS = {0, 1, 127, 128, Long.MAX_VALUE, -1};
 
     private static long seed() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("CommonFramesTest: seed " + seed);
         return seed;
     }

@@ -10,6 +10,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.GroupTransports;
 import io.balsa.raft.proto.PeerFrame;
+import io.balsa.testrules.TestSeeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EntriesFrameTest {
@@ -116,8 +118,9 @@ class EntriesFrameTest {
     }
 
     @Test
+    @Tag("random")
     void aFlippedBitInAnEntryIsRefused() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("EntriesFrameTest: seed " + seed);
         Random random = new Random(seed);
         byte[] content = contentOf(message(50, 100), EntriesFrame.SINCE_VERSION);

@@ -3,6 +3,7 @@ package io.balsa.raft.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedOutputStream;
+import io.balsa.testrules.TestSeeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameBatchTest {
@@ -40,8 +42,9 @@ class FrameBatchTest {
     }
 
     @Test
+    @Tag("random")
     void aReusedBatchContainsOnlyItsNewFrames() throws Exception {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("FrameBatchTest: seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 50; round++) {

@@ -3,6 +3,7 @@ package io.balsa.raft.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestSeeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -57,8 +58,9 @@ class FrameDecoderTest {
 
     /** Large pieces, which are not copied, and small ones, which are, in any order. */
     @Test
+    @Tag("random")
     void framesSurviveAnySplitAndReleaseTheirBuffers() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("FrameDecoderTest: seed " + seed);
         Random random = new Random(seed);
         List<byte[]> sent = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.testrules.TestSeeds;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -79,8 +80,9 @@ class NettyServiceTest {
     }
 
     @Test
+    @Tag("random")
     void carriesEveryRequestAndEveryResponse() throws Exception {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("carriesEveryRequestAndEveryResponse: seed " + seed);
         RandomFrames random = new RandomFrames(seed);
         FakeService service = FakeService.parkingAll();

@@ -14,6 +14,7 @@ import io.balsa.raft.proto.ClientResponseFrame;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.proto.PeerFrame;
+import io.balsa.testrules.TestSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,12 +29,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every message survives encoding and decoding. Frames that no correct server sends are refused. */
+@Tag("random")
 class PeerCodecTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
 
     private static long seed(String test) {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println(test + ": seed " + seed);
         return seed;
     }

@@ -13,6 +13,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -193,8 +194,9 @@ class TlsClientsTest {
 
     @Test
     @Tag("case-85")
+    @Tag("random")
     void randomBytesInsteadOfTlsEndOnlyTheirConnection() throws Exception {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("randomBytesInsteadOfTlsEndOnlyTheirConnection: seed " + seed);
         Random random = new Random(seed);
         int port = serve(Optional.of(certificates.node("n1")));

@@ -9,6 +9,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Transport;
+import io.balsa.testrules.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,8 +92,9 @@ public abstract class TransportContract {
     }
 
     @Test
+    @Tag("random")
     void deliversMessagesOfEveryKind() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = TestSeeds.seed();
         System.out.println("deliversMessagesOfEveryKind: seed " + seed);
         start(A);
         RecordingReceiver b = start(B);

@@ -2,6 +2,7 @@ package io.balsa.raft.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testrules.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -129,8 +130,9 @@ class SystemClockTest {
     }
 
     @Test
+    @Tag("random")
     void randomlyItNeverCountsLessThanThereWas() {
-        long seed = new Random().nextLong();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         List<long[]> readings = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {

@@ -21,6 +21,7 @@ import io.balsa.raft.port.SnapshotStorage.Receiving;
 import io.balsa.raft.port.SnapshotStorage.Source;
 import io.balsa.raft.port.SnapshotStorage.Writing;
 import io.balsa.raft.port.StorageException;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * damaged, or does not exist.
  */
 @Tag("slow")
+@Tag("random")
 class FileSnapshotFaultTest {
     private static final int STATE_BYTES = 300_000;
     private static final int SECTOR_BYTES = 512;
@@ -52,7 +54,7 @@ class FileSnapshotFaultTest {
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
     private SnapshotDescription offered;
     private byte[] offeredBytes;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StorageException;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,13 +26,14 @@ import org.junit.jupiter.params.provider.EnumSource;
  * although the kernel counts pages as written that never reached the disk.
  */
 @Tag("slow")
+@Tag("random")
 class LogAfterFailedSyncTest {
     private static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
 
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
 
     @ParameterizedTest

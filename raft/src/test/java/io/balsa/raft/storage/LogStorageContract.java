@@ -10,6 +10,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
+import io.balsa.testrules.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -317,8 +318,9 @@ public abstract class LogStorageContract {
     }
 
     @Test
+    @Tag("random")
     void aLogMatchesItsModelAfterRandomOperations() {
-        long seed = new Random().nextLong();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         List<LogEntry> model = new ArrayList<>();
         long first = 1;

@@ -9,6 +9,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
     "SEGMENT, true, true"
 })
 @Tag("slow")
+@Tag("random")
 class SegmentedLogCrashTest {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
     private static final double[] WRITTEN = {0, 1, 0.5, 0.9};
@@ -47,7 +49,7 @@ class SegmentedLogCrashTest {
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
     private final boolean isPowersafe;
     private final LogImages images;

@@ -9,6 +9,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.StorageException;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(names = {"SEGMENT", "SEGMENT_CACHED", "CHRONICLE"})
 @Tag("slow")
+@Tag("random")
 class SegmentedLogDamageTest {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
     private static final int FLIPS = 300;
@@ -41,7 +43,7 @@ class SegmentedLogDamageTest {
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
 
     /** The allowed states of the log when unacknowledged entries are cut at any place. */

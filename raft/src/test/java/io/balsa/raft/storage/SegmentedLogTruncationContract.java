@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.StorageException;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The beginning of a log moves in one step, also if the power fails. Missing segments behind it are still an error. */
+@Tag("random")
 abstract class SegmentedLogTruncationContract {
     static final LogOptions SMALL = new LogOptions(16 << 10, 4096);
 
@@ -30,7 +32,7 @@ abstract class SegmentedLogTruncationContract {
     @TempDir
     Path temporary;
 
-    final long seed = new Random().nextLong();
+    final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
     final LogImages images = new LogImages();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The logs of many groups after power cuts: all of them are in the state of the same moment, not earlier than the last sync. */
 @Tag("slow")
+@Tag("random")
 class SharedGroupLogsCrashTest {
     private static final LogOptions SMALL = new LogOptions(16 << 10, 4096).ofGroups();
     private static final double[] WRITTEN = {0, 1, 0.5, 0.9};
@@ -30,7 +32,7 @@ class SharedGroupLogsCrashTest {
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
 
     /** The log of one group. */

@@ -12,6 +12,7 @@ import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.SnapshotStorage.Receiving;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -24,13 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of which the last process left parts only in the kernel's cache. */
 @Tag("slow")
+@Tag("random")
 class SnapshotsAfterFailedSyncTest {
     private static final int STATE_BYTES = 300_000;
 
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
 
     private Path directory() {
         return temporary.resolve("snapshots");

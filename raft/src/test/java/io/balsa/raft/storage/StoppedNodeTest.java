@@ -12,6 +12,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.LogStorage;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks, restores and discards the data of a stopped node. */
 @Tag("chronicle")
+@Tag("random")
 class StoppedNodeTest {
     private static final NodeId NODE = NodeId.of("n1");
     private static final Configuration CONFIGURATION = Configuration.of(List.of(NODE));
@@ -38,7 +40,7 @@ class StoppedNodeTest {
     @TempDir
     Path temporary;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeeds.seed();
     private final Random random = new Random(seed);
 
     private Path path() {

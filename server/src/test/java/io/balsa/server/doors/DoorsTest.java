@@ -12,6 +12,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -78,8 +79,9 @@ class DoorsTest {
     /** Each name has its own value, so a name that became another one shows at once. */
     @Test
     @Tag("case-100")
+    @Tag("random")
     void anyTextIsTheSameNameAtBothDoorsOrRefusedByBoth() {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         RandomNames names = new RandomNames(new Random(seed));
         Map<String, String> written = new TreeMap<>();
         for (Door one : doors) {
@@ -106,8 +108,9 @@ class DoorsTest {
 
     @Test
     @Tag("case-100")
+    @Tag("random")
     void anyTextIsTheSameLockAndServiceAtBothDoors() {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         RandomNames names = new RandomNames(new Random(seed));
         for (Door one : doors) {
             for (Door other : doors) {
@@ -131,8 +134,9 @@ class DoorsTest {
     /** The section {@code cap} has names of services and maps. */
     @Test
     @Tag("case-100")
+    @Tag("random")
     void anyTextIsTheSameNameInAConfigurationOrRefused(@TempDir Path directory) throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         RandomNames names = new RandomNames(new Random(seed));
         for (int i = 0; i < 100; i++) {
             String name = names.next();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestSeeds;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -81,8 +82,9 @@ class JsonReaderTest {
     }
 
     @Test
+    @Tag("random")
     void readsWhatTheWriterWrites() {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             Object value = value(random, 0);

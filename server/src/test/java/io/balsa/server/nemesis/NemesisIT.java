@@ -16,6 +16,7 @@ import io.balsa.simulation.history.Model;
 import io.balsa.simulation.history.Operation;
 import io.balsa.simulation.history.Verdict;
 import io.balsa.statemachine.proto.KeyState;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -38,12 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dnemesis.seed=N} repeats the disturbances in the same order. Time and threads are real, so their interleaving
  * differs. {@code mvn verify -Pslow,nemesis} goes on for {@code -Dnemesis.minutes}, five unless set.
  */
+@Tag("random")
 class NemesisIT {
     private static final String SEED = "nemesis.seed";
     private static final String MINUTES = "nemesis.minutes";
     private static final Limits LIMITS = Limits.DEFAULT.withTime(Duration.ofMinutes(10));
 
-    private final long seed = Long.getLong(SEED, new Random().nextInt(Integer.MAX_VALUE));
+    private final long seed = Long.getLong(SEED, TestSeeds.seed());
     private final NemesisPlan plan = new NemesisPlan(seed);
     private final NemesisClients clients = new NemesisClients();
 

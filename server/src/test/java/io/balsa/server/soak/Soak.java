@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.server.support.Agreement;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.NodeView;
+import io.balsa.testrules.TestSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class Soak {
     private static final int MIN_ROUNDS = 9;
     private static final Duration MIN_ROUND = Duration.ofSeconds(15);
 
-    private final long seed = Long.getLong("soak.seed", new Random().nextInt(Integer.MAX_VALUE));
+    private final long seed = Long.getLong("soak.seed", TestSeeds.seed());
     private final Duration duration = Duration.ofMinutes(Long.getLong("soak.minutes", 60));
     private final Random random = new Random(seed);
     private final Samples samples = new Samples();

@@ -235,6 +235,7 @@ class AdmissionTest {
     // The first holder with data joins many that have none.
     @ValueSource(longs = 10_153_444_728_120L)
     @Tag("slow")
+    @Tag("random")
     void noCommandTakesMoreThanItsCost(long seed) {
         for (LogEntry entry : RandomLogs.of(seed, 1_000)) {
             CommandCost cost = CommandCost.of(entry.payload(), machine::maxValueBytesOf);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.testrules.TestSeeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** Clients send each request to another gateway, and again if it fails, while the cluster loses one leader after the other. */
 @Timeout(120)
 @Tag("slow")
+@Tag("random")
 class DetachedLeasesFaultsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int CLIENTS = 4;
@@ -31,7 +33,7 @@ class DetachedLeasesFaultsTest {
     /** Longer than the test, so that no lock ends by itself. */
     private static final Duration TTL = Duration.ofMinutes(10);
 
-    private final long seed = System.nanoTime();
+    private final long seed = TestSeeds.seed();
     private final AtomicInteger holders = new AtomicInteger();
     private final AtomicInteger grants = new AtomicInteger();
     private final AtomicBoolean isOver = new AtomicBoolean();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.VirtualGroups;
+import io.balsa.testrules.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Money moves between accounts in three groups, while clients die and groups can't be reached. The sum is right whenever anybody looks. */
 // A failed transfer is counted as none.
 @SuppressWarnings("FutureReturnValueIgnored")
+@Tag("random")
 class BankTest {
     private static final List<String> GROUPS = List.of("eu", "us", "asia");
     private static final int ACCOUNTS_PER_GROUP = 2;
@@ -40,7 +43,7 @@ class BankTest {
 
     /** The seeds are part of the test names. */
     static LongStream seeds() {
-        return LongStream.concat(LongStream.rangeClosed(1, 3), LongStream.of(System.nanoTime()));
+        return TestSeeds.upTo(3);
     }
 
     @ParameterizedTest(name = "seed {0}")

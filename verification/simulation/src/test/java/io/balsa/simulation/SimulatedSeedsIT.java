@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters with all faults. Each seed runs twice. */
 class SimulatedSeedsIT {
@@ -34,6 +36,21 @@ class SimulatedSeedsIT {
         assertThat(end.failure().map(SimulatedSeedsIT::describe)).isEmpty();
         assertThat(end.passed()).isEqualTo(SEEDS);
         assertThat(end.faults()).containsOnlyKeys(Fault.values());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_020, 1_113, 1_459, 1_857})
+    void aVariedSeedThatOnceFailedPasses(long seed) {
+        assertThat(Simulator.run(seed, SimulationOptions.defaults().variedBy(seed)).violation())
+                .as(SeedSeries.replayCommand(seed, true))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {7_100_060, 7_100_312})
+    void aLongRunThatOnceFailedPasses(long seed) {
+        SimulationOptions options = SimulationOptions.builder().chaos(Duration.ofSeconds(100)).build();
+        assertThat(Simulator.run(seed, options).violation()).isEmpty();
     }
 
     private static String describe(SimulationResult failure) {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
@@ -85,6 +86,9 @@ public final class TestReport implements TestExecutionListener {
             print("FAILED: " + nameOf(test) + ", which had printed:\n" + output.text());
             if (cause != null && console != null) {
                 cause.printStackTrace(console);
+            }
+            if (test.getTags().contains(TestTag.create("random"))) {
+                print("The seed, unless the test names its own: -D" + TestSeeds.PROPERTY + "=" + TestSeeds.seed());
             }
         } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
             skip(result.getThrowable().map(Throwable::getMessage).orElse(""));

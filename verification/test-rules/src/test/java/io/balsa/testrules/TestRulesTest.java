@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -28,6 +29,7 @@ class TestRulesTest {
                         "FAILED: " + OneFails.class.getName()
                                 + ", fails(), which had printed:\nset up\nof the failure\n",
                         "AssertionError: on purpose",
+"-Dbalsa.test.seed=" + TestSeeds.seed(),
                         OneFails.class.getName() + ": 2 run, ",
                         " s, 1 FAILED\n")
                 .doesNotContain("of the success");
@@ -48,6 +50,13 @@ class TestRulesTest {
     @Test
     void aFailureToCloseWhatWasOpenedIsAFailure() {
         assertThat(play(FailsToClose.class)).contains("NullPointerException", "1 FAILED");
+    }
+
+    @Test
+    void theSeedIsFixedUnlessAnotherIsAskedFor() {
+        assertThat(TestSeeds.parse("")).isZero();
+        assertThat(TestSeeds.parse("-7")).isEqualTo(-7);
+        assertThat(Stream.generate(() -> TestSeeds.parse("fresh")).limit(10).distinct()).hasSizeGreaterThan(1);
     }
 
     @Test
@@ -89,6 +98,7 @@ class TestRulesTest {
         }
 
         @Test
+        @Tag("random")
         void fails() {
             OUT.println("of the failure");
             throw new AssertionError("on purpose");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.RawConnection;
+import io.balsa.testrules.TestSeeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,8 +66,9 @@ class HttpFuzzTest {
     }
 
     @Test
+    @Tag("random")
     void changedRequestsGetAnAnswer() {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < REQUESTS; i++) {
             String request = request(random);
@@ -109,8 +111,9 @@ class HttpFuzzTest {
     }
 
     @Test
+    @Tag("random")
     void anyBytesEndOnlyTheirConnection() {
-        long seed = System.nanoTime();
+        long seed = TestSeeds.seed();
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
             try (RawConnection connection = connect()) {

@@ -2,6 +2,7 @@ package io.balsa.simulation.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testrules.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,8 +101,9 @@ class CheckerRandomTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("random")
     void itAgreesWithBruteForce(Kind kind) {
-        long firstSeed = new Random().nextLong();
+        long firstSeed = TestSeeds.seed();
         int possible = 0;
         for (int run = 0; run < SHORT_RUNS; run++) {
             possible += agrees(kind, kind.model(), firstSeed + run) ? 1 : 0;
@@ -170,8 +172,9 @@ class CheckerRandomTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("random")
     void itAcceptsWhatIsLinearizableByConstruction(Kind kind) {
-        long firstSeed = new Random().nextLong();
+        long firstSeed = TestSeeds.seed();
         for (int run = 0; run < LONG_RUNS; run++) {
             accepts(kind, kind.model(), firstSeed + run);
         }
@@ -192,8 +195,9 @@ class CheckerRandomTest {
     /** Each counterexample can't be explained on its own, and each of its operations is needed. */
     @ParameterizedTest
     @EnumSource
+    @Tag("random")
     void aCounterexampleCantBeExplainedOrShortened(Kind kind) {
-        long firstSeed = new Random().nextLong();
+        long firstSeed = TestSeeds.seed();
         int shown = 0;
         // Chance decides how many histories with swapped answers can still be explained. So the number of runs does not
         // depend on it.

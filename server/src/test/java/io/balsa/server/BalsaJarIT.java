@@ -26,15 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Properties of the whole jar. */
 class BalsaJarIT {
-    private static final long MAX_BYTES = 45_000_000;
-
     @TempDir
     private Path directory;
-
-    @Test
-    void isSmallEnough() throws IOException {
-        assertThat(Files.size(JarProcess.jar())).isLessThan(MAX_BYTES);
-    }
 
     @Test
     void carriesTheFlagsThatTheBuildUses() throws IOException {

@@ -145,7 +145,7 @@ class ExpiryTest {
         TestReplica first = new TestReplica(tiny).uses(FormatVersions.EIGHTH);
         RandomWorkload workload = new RandomWorkload(seed, first);
         int endingSessions = 0;
-        for (int step = 0; step < 400; step++) {
+        for (int step = 0; step < 400 || (endingSessions == 0 && step < 10_000); step++) {
             CoordinationStateMachine restored = new CoordinationStateMachine(tiny);
             restored.restore(new ByteArrayInputStream(first.snapshot()));
             workload.step();

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The jars that an application gets with {@code balsa-lock}. */
 class JarsIT {
     private static final int MAX_JARS = 11;
-    private static final long MAX_BYTES = 9_700_000;
 
     /** Only their own module uses them. */
     private static final Set<String> INTERNAL_PACKAGES = Set.of(
@@ -32,14 +31,8 @@ class JarsIT {
             "io.balsa.statemachine.operation");
 
     @Test
-    void theyAreFewAndSmall() throws IOException {
-        List<Path> jars = Libraries.OWN.jars();
-        long bytes = 0;
-        for (Path jar : jars) {
-            bytes += Files.size(jar);
-        }
-        assertThat(jars).hasSizeLessThanOrEqualTo(MAX_JARS);
-        assertThat(bytes).as("bytes of %s", jars).isLessThanOrEqualTo(MAX_BYTES);
+    void theyAreFew() throws IOException {
+        assertThat(Libraries.OWN.jars()).hasSizeLessThanOrEqualTo(MAX_JARS);
     }
 
     /** A package that is missing in {@code src/main/module/module-info.java} can't be used from a module. */

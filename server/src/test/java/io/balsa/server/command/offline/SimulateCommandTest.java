@@ -77,7 +77,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void aVariedSeedReplaysAsItRanInItsSeries() {
+    void aVariedSeedReplaysAsItRanInItsSeries() throws IOException {
         Path series = directory.resolve("series");
         Path replay = directory.resolve("replay");
         SimulationOptions options = SimulationOptions.defaults().variedBy(7);
@@ -90,7 +90,7 @@ class SimulateCommandTest {
                 .contains(
                         "seed 7: " + options.nodes() + " servers",
                         "for " + options.chaos().toSeconds() + " s, a fault");
-        assertThat(replay.resolve("seed-7-kv.jsonl")).hasSameTextualContentAs(series.resolve("seed-7-kv.jsonl"));
+        assertSameHistories(replay, series);
     }
 
     @Test
@@ -113,10 +113,22 @@ class SimulateCommandTest {
         Path again = directory.resolve("made/again");
         Cli.Result replay = Cli.run("simulate", "--replay", "7", "--histories", again.toString());
         assertThat(replay.exitCode()).as(replay.err()).isZero();
-        assertThat(replay.out())
-                .contains("run: balsa history check --model kv " + again.resolve("seed-7-kv.jsonl"))
-                .contains("run: balsa history check --model lock " + again.resolve("seed-7-lock.jsonl"));
-        assertThat(again.resolve("seed-7-kv.jsonl")).hasSameTextualContentAs(directory.resolve("seed-7-kv.jsonl"));
+        assertSameHistories(again, directory);
+        for (String model : List.of("kv", "lock")) {
+            Path file = again.resolve("seed-7-" + model + ".jsonl");
+            assertThat(replay.out().contains("run: balsa history check --model " + model + " " + file))
+                    .as(replay.out())
+                    .isEqualTo(Files.exists(file));
+        }
+    }
+
+    /** Which models have a history depends on the seed. */
+    private static void assertSameHistories(Path replay, Path series) throws IOException {
+        List<Path> files = new ArrayList<>();
+        try (DirectoryStream<Path> histories = Files.newDirectoryStream(series, "seed-7-*")) {
+            histories.forEach(files::add);
+        }
+        assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(replay.resolve(file.getFileName())).hasSameTextualContentAs(file));
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,9 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Maps and services that need no quorum, for clients of real nodes. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class CapClientTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
 
     private static final CapOptions OPTIONS = CapOptions.read(
             Map.of("cap.strategy", "cp", "cap.services.cache-", "ap", "cap.maps.flags", "ap", "cap.maps.other", "ap"));

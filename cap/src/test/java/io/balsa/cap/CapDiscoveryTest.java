@@ -20,6 +20,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,7 @@ class CapDiscoveryTest {
     private static final NodeId NODE = NodeId.of("n1");
 
     @Test
-    @Timeout(120)
+    @Timeout(TestTimeouts.TEST_SECONDS)
     void eachServiceIsInTheRegistryThatItsRuleSays() {
         StrategyRules rules = CapOptions.read(Map.of("cap.services.cache-", "ap", "cap.services.cache-pay", "cp"))
                 .rules();

@@ -20,6 +20,7 @@ import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.Transactions;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,10 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions at real nodes, one of which is cut off. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class CapSessionTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
 
     private final LocalCluster cluster = LocalCluster.start(3);
     private final Map<NodeId, CapManager> managers = new ConcurrentHashMap<>();

@@ -8,6 +8,7 @@ import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.cap.map.ValueFormat;
 import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +20,7 @@ class CutMapsTest {
     void bothSidesOfACutWriteAndAgreeAfterIt() {
         Map<String, EventualMaps> all = new HashMap<>();
         try (LocalCluster cluster = LocalCluster.start(3)) {
-            cluster.awaitLeader(Duration.ofSeconds(30));
+            cluster.awaitLeader(TestTimeouts.DEFAULT);
             Map<String, EventualMap<String>> stock = new HashMap<>();
             CapOptions options = CapOptions.of(CapStrategy.AP);
             for (String node : cluster.ids()) {

@@ -5,6 +5,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -87,7 +88,7 @@ class ClosedSessionTest {
 
     private static void joined(CompletableFuture<?> future) throws Throwable {
         try {
-            future.get(30, TimeUnit.SECONDS);
+            future.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw e.getCause();
         }

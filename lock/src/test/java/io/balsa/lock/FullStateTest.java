@@ -9,6 +9,7 @@ import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class FullStateTest {
                             .acquire(LockRequest.exclusive("lock" + i, TTL))
                             .orElseThrow();
                     assertThat(session.locks().renew(grant.id(), TTL)).isPresent();
-                    assertThat(election.campaign()).succeedsWithin(Duration.ofMinutes(1));
+                    assertThat(election.campaign()).succeedsWithin(TestTimeouts.DEFAULT);
                     assertThat(session.barriers().arrive("barrier" + i, 1, TTL)).isPresent();
                 }
             }

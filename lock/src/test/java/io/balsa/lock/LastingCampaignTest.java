@@ -6,6 +6,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.SessionState;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,7 @@ class LastingCampaignTest {
     void closingTheElectionDoesNotWaitForAnAnswerThatDoesNotCome() {
         session.releases.add(new CompletableFuture<>());
         election.keepCampaigning(new Recorder());
-        assertThat(CompletableFuture.runAsync(election::close)).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(CompletableFuture.runAsync(election::close)).succeedsWithin(TestTimeouts.DEFAULT);
         assertThat(told).containsExactly("elected 1", "deposed");
         assertThat(session.released).hasSize(1);
     }

@@ -3,6 +3,7 @@ package io.balsa.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.ClientMachine;
+import io.balsa.testrules.TestTimeouts;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ class LeaseThreadsTest {
         }
         CountDownLatch told = new CountDownLatch(1);
         executor.execute(told::countDown);
-        assertThat(told.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(told.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

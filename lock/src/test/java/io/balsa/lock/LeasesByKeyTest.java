@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.session.LockRequest;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -90,14 +91,14 @@ class LeasesByKeyTest {
             String thread = step.substring(0, step.indexOf(' '));
             if (step.endsWith(" ends")) {
                 ExecutorService ending = threads.remove(thread);
-                Thread ended = ending.submit(Thread::currentThread).get(1, TimeUnit.MINUTES);
+                Thread ended = ending.submit(Thread::currentThread).get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
                 ending.shutdown();
                 ended.join();
                 continue;
             }
             threads.computeIfAbsent(thread, none -> Executors.newSingleThreadExecutor())
                     .submit(() -> play(locks, step, step.substring(thread.length() + 1)))
-                    .get(1, TimeUnit.MINUTES);
+                    .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.statemachine.session.SessionState;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,9 +200,9 @@ class NativeLeaseTest {
             return answer.isDone() && Thread.interrupted();
         });
         new Thread(closing).start();
-        await().atMost(Duration.ofMinutes(1)).until(() -> !lease.isValid());
+        await().atMost(TestTimeouts.DEFAULT).until(() -> !lease.isValid());
         answer.complete(true);
-        assertThat(closing.get(1, TimeUnit.MINUTES))
+        assertThat(closing.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .as("answered, and still interrupted")
                 .isTrue();
     }

@@ -8,6 +8,7 @@ import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.SessionState;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class OutageTest {
     private static final Duration TTL = Duration.ofMinutes(10);
-    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration WAIT = TestTimeouts.DEFAULT;
     private static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
     private static final SessionOptions SHORT_LIVED = SessionOptions.builder()
             .ttl(Duration.ofSeconds(6))

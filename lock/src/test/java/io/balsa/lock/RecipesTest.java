@@ -8,6 +8,7 @@ import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class RecipesTest {
     private static final Duration TTL = Duration.ofMinutes(5);
-    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration WAIT = TestTimeouts.DEFAULT;
     private static TestCluster cluster;
     private static Session one;
     private static Session two;
@@ -190,9 +191,9 @@ class RecipesTest {
                 LeaderElection second = LeaderElection.of(two, "primary", "10.0.0.2:80", TTL);
                 Registration observer = second.observe(told::add)) {
             assertThat(observer).isNotNull();
-            assertThat(told.poll(1, TimeUnit.MINUTES)).isEmpty();
+            assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEmpty();
             LockLease leadership = get(first.campaign());
-            assertThat(told.poll(1, TimeUnit.MINUTES).orElseThrow().candidate()).isEqualTo("10.0.0.1:80");
+            assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow().candidate()).isEqualTo("10.0.0.1:80");
             CompletableFuture<LockLease> next = second.campaign();
             await().atMost(WAIT).until(() -> first.candidates().equals(List.of("10.0.0.2:80")));
             assertThat(get(second.leaderAsync()).orElseThrow().token()).isEqualTo(leadership.token());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ReentrantMutexTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration WAIT = Duration.ofMinutes(5);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     private final ManualLeaseTimer time = new ManualLeaseTimer();
     private final FakeSession session = new FakeSession(time);

@@ -3,6 +3,7 @@ package io.balsa.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ class ThreadBoundLockTest {
     private final ThreadBoundLock lock = new ThreadBoundLock(locks, "orders", TTL);
 
     private static void inAnotherThread(Runnable action) throws Exception {
-        CompletableFuture.runAsync(action, task -> new Thread(task).start()).get(1, TimeUnit.MINUTES);
+        CompletableFuture.runAsync(action, task -> new Thread(task).start()).get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

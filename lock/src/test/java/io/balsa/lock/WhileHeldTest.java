@@ -3,6 +3,7 @@ package io.balsa.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,7 @@ class WhileHeldTest {
         CountDownLatch never = new CountDownLatch(1);
         HeldRun<Boolean> run = WhileHeld.runWhileHeld(lease, () -> {
             time.advanceMillis(10_000);
-            return never.await(1, TimeUnit.MINUTES);
+            return never.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         });
         assertThat(run).isInstanceOfSatisfying(HeldRun.Lost.class, lost -> {
             assertThat(lost.started()).isTrue();

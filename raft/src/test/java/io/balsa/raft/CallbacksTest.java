@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestTimeouts;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,7 @@ class CallbacksTest {
                 meet(together);
             });
         }
-        together.await(60, TimeUnit.SECONDS);
+        together.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         assertThat(names).hasSize(THREADS).allMatch(name -> name.startsWith("balsa-callbacks-n1-"));
     }
 
@@ -44,7 +45,7 @@ class CallbacksTest {
         for (int i = 0; i < THREADS; i++) {
             new Thread(() -> IntStream.range(0, each).forEach(task -> callbacks.execute(left::countDown))).start();
         }
-        assertThat(left.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(left.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -55,7 +56,7 @@ class CallbacksTest {
 
     private static void meet(CyclicBarrier barrier) {
         try {
-            barrier.await(60, TimeUnit.SECONDS);
+            barrier.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,9 +16,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts members of groups in a temporary directory, and closes them after each test. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 abstract class GroupFixture {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = TestTimeouts.DEFAULT;
 
     final List<AutoCloseable> open = new ArrayList<>();
 

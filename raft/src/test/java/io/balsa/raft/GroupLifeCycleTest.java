@@ -10,6 +10,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,9 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that are created, moved and deleted at run time, on real disks and connections. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class GroupLifeCycleTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = TestTimeouts.DEFAULT;
     private static final List<String> THREE = List.of("n1", "n2", "n3");
 
     private final Map<String, RaftGroups> hosts = new TreeMap<>();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.testrules.TestTimeouts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics of groups in the registry of an application. */
 @Tag("slow")
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class GroupMetricsTest {
-    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration WAIT = TestTimeouts.DEFAULT;
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,13 +46,13 @@ class LeaderListenersTest {
                 read.join();
                 now.ifPresent(id -> leader.complete(now));
             });
-            entered.get(20, TimeUnit.SECONDS);
+            entered.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             for (int term = 1; term <= 4; term++) {
                 listeners.termApplied(term, term);
             }
             pool.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, 4, Optional.of(SELF))));
             pool.execute(() -> read.complete(null));
-            assertThat(leader.get(10, TimeUnit.SECONDS)).contains(SELF);
+            assertThat(leader.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).contains(SELF);
         } finally {
             read.complete(null);
             pool.shutdown();

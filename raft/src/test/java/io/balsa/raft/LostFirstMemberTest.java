@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -23,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member that began its group alone loses its data while the member that was added later is down. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class LostFirstMemberTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     @TempDir
     private Path data;

@@ -13,6 +13,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.tls.TestCertificates;
+import io.balsa.testrules.TestTimeouts;
 import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -43,9 +44,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group that replicates the state of an application, as the application uses it. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class RaftGroupTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     private final List<RaftGroup<?>> open = new ArrayList<>();
 
@@ -416,13 +417,13 @@ class RaftGroupTest {
             throw new IllegalStateException("planted");
         });
         group.onLeaderChange(early::add);
-        Optional<NodeId> first = early.poll(60, TimeUnit.SECONDS);
+        Optional<NodeId> first = early.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         if (first.isEmpty()) {
-            first = early.poll(60, TimeUnit.SECONDS);
+            first = early.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         }
         assertThat(first).contains(NodeId.of("n1"));
         group.onLeaderChange(late::add);
-        assertThat(late.poll(60, TimeUnit.SECONDS)).contains(NodeId.of("n1"));
+        assertThat(late.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).contains(NodeId.of("n1"));
         assertThat(group.isLeader()).isTrue();
         group.close();
         assertThat(group.isLeader()).isFalse();

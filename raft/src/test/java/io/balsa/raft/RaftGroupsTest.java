@@ -8,6 +8,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.testrules.TestTimeouts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,9 +31,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many groups in each of several processes. They share one port and one log. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class RaftGroupsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
     private final Members members = new Members(IDS.toArray(String[]::new));

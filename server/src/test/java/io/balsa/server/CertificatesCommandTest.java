@@ -8,6 +8,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code certificates create}, and commands that use its files. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class CertificatesCommandTest {
     @TempDir
     private Path temporary;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file or a pipe gets whole values, and no value makes a command fail. {@link PipesIT} has real pipes. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ExactOutputTest {
     private static final byte[] ALL_BYTES = new byte[256];
     private static final String LONG = "long ".repeat(200) + "end  ";

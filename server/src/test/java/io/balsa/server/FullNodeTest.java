@@ -9,6 +9,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,7 @@ class FullNodeTest {
     void clientsLearnTheLimitAndOperatorsGetIn(@TempDir Path temporary) {
         SessionOptions patient = SessionOptions.builder()
                 .ttl(Duration.ofMinutes(2))
-                .requestTimeout(Duration.ofSeconds(30))
+                .requestTimeout(TestTimeouts.DEFAULT)
                 .build();
         SessionOptions hasty =
                 SessionOptions.builder().requestTimeout(Duration.ofSeconds(3)).build();

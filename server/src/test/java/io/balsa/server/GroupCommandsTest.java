@@ -14,6 +14,7 @@ import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
+import io.balsa.testrules.TestTimeouts;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -41,9 +42,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The operators' commands, against the groups of an application. */
 @Tag("slow")
-@Timeout(300)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class GroupCommandsTest {
-    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration WAIT = TestTimeouts.DEFAULT;
     private static final String KEY = "5a".repeat(32);
 
     @TempDir

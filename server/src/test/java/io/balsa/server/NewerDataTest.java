@@ -15,6 +15,7 @@ import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.proto.Command;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Intact data of a newer format is reported as newer, never as damaged, and stays as it is. */
-@Timeout(300)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class NewerDataTest {
     /** Where the state has the last byte of its format. */
     private static final int STATE_FORMAT = 11;

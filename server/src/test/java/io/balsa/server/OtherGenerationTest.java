@@ -6,6 +6,7 @@ import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.EventReader;
 import io.balsa.server.support.HttpApiClient;
+import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node comes back without its data, and gets the same requests again. So it issues the same sessions, tokens and revisions. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class OtherGenerationTest {
     private static final List<String> HTTP_WATCHES =
             List.of("key?name=k", "keys?prefix=k", "lock?name=http", "services?name=shop");

@@ -11,6 +11,7 @@ import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.support.Repository;
+import io.balsa.testrules.TestTimeouts;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the replicated map of docs/library.md on three JVMs of this machine. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class PricesTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -104,7 +105,7 @@ class PricesTest {
     private String leader() {
         try (NetworkThreads threads = NetworkThreads.create("test", 1)) {
             List<String> leaders = new ArrayList<>();
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+            Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> {
                 leaders.clear();
                 for (String id : IDS) {
                     try (NettyRaftService service = new NettyRaftService(
@@ -114,7 +115,7 @@ class PricesTest {
                             ServiceConnectionLimits.DEFAULT,
                             threads)) {
                         ClientResponse response =
-                                service.submit(new ClientRequest.Status()).get(60, TimeUnit.SECONDS);
+                                service.submit(new ClientRequest.Status()).get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
                         if (response instanceof ClientResponse.Status status
                                 && status.status().role() == Role.LEADER) {
                             leaders.add(id);

@@ -20,6 +20,7 @@ import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ import picocli.CommandLine;
  * No command of {@code balsa} gets anything from a cluster with users, unless it says which user it is. A new command must be added here.
  * {@code DemandsTest} has the right that each request needs.
  */
-@Timeout(300)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class RightsOfCommandsTest {
     /** Commands that send no request to a cluster with users. */

@@ -3,6 +3,7 @@ package io.balsa.server;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Transcript;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Commands and HTTP requests with their answers, as scripts in {@code src/test/resources/scripts}. {@link Transcript} describes their
  * format. Each is played at a node of its own: {@code <node>} is its address, and at {@code <unused>} nothing listens.
  */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class TranscriptsTest {
     private static final Path SCRIPTS =
             Path.of(System.getProperty("basedir", ""), "src", "test", "resources", "scripts");

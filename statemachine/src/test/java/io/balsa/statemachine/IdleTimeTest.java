@@ -12,6 +12,7 @@ import io.balsa.statemachine.proto.ListKeys;
 import io.balsa.statemachine.proto.PartList;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,11 +68,11 @@ class IdleTimeTest {
                                 .client(),
                         SessionOptions.builder()
                                 .ttl(hour)
-                                .requestTimeout(Duration.ofMinutes(1))
+                                .requestTimeout(TestTimeouts.DEFAULT)
                                 .build())) {
             session.keyValues().put("k", "", io.balsa.statemachine.session.Lifetime.of(hour));
 
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(session.keyValues()
+            await().atMost(TestTimeouts.DEFAULT).untilAsserted(() -> assertThat(session.keyValues()
                             .get("k")
                             .orElseThrow()
                             .remaining()

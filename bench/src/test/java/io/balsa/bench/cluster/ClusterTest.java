@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ class ClusterTest {
                         .start();
                 Session session = node.openSession()) {
             for (Operation operation : Operation.values()) {
-                assertThat(operation.start(session, "name")).as("%s", operation).succeedsWithin(30, TimeUnit.SECONDS);
+                assertThat(operation.start(session, "name")).as("%s", operation).succeedsWithin(TestTimeouts.DEFAULT);
             }
         }
     }

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.raft.core.NodeId;
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class GossipNodeTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");

@@ -15,6 +15,7 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryBudget.Use;
 import io.balsa.raft.port.MemoryUse;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,11 +30,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Maps on nodes whose budget has 1 MiB for the state and the maps together. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class MapMemoryTest {
     private static final int LIMIT = 1 << 20;
     private static final int VALUE_BYTES = 10_000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = TestTimeouts.DEFAULT;
     private static final List<NodeId> IDS = List.of(NodeId.of("a"), NodeId.of("b"), NodeId.of("c"));
     private static final MapOptions OPTIONS = MapOptions.DEFAULT.withSynchronization(Synchronization.DELTA, 50);
 

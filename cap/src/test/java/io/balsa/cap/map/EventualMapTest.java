@@ -13,6 +13,7 @@ import io.balsa.cap.gossip.core.Synchronization;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +31,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class EventualMapTest {
     private static final List<NodeId> NODES =
             IntStream.rangeClosed(1, 3).mapToObj(i -> NodeId.of("n" + i)).toList();
     /** On a busy machine, some thousand writes take longer than the usual timeout. */
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
 
     private static final EventualMapOptions<String> OPTIONS = EventualMapOptions.of(ValueFormat.text())
             .withSpreading(MapOptions.DEFAULT.withSynchronization(Synchronization.DELTA, 50))

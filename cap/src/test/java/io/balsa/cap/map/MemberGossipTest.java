@@ -13,13 +13,14 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.port.Transport;
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Maps over the connections that servers have for Raft. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class MemberGossipTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");

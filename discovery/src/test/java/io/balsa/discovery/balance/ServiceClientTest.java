@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -116,7 +117,7 @@ class ServiceClientTest {
                             ? CompletableFuture.failedFuture(new CompletionException(wrapped))
                             : CompletableFuture.completedFuture("answer");
                 }))
-                .succeedsWithin(20, TimeUnit.SECONDS)
+                .succeedsWithin(TestTimeouts.DEFAULT)
                 .isEqualTo("answer");
         assertThat(called).hasSize(2).doesNotHaveDuplicates();
     }
@@ -158,7 +159,7 @@ class ServiceClientTest {
                     called.add(instance.id());
                     return CompletableFuture.failedFuture(refused);
                 }))
-                .failsWithin(20, TimeUnit.SECONDS)
+                .failsWithin(TestTimeouts.DEFAULT)
                 .withThrowableOfType(ExecutionException.class)
                 .withCause(refused);
 
@@ -172,7 +173,7 @@ class ServiceClientTest {
         assertThat(client.callAsync(instance -> {
                     throw defect;
                 }))
-                .failsWithin(20, TimeUnit.SECONDS)
+                .failsWithin(TestTimeouts.DEFAULT)
                 .withThrowableOfType(ExecutionException.class)
                 .withCause(defect);
     }

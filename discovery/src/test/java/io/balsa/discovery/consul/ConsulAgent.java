@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.backends.TestServers;
 import io.balsa.backends.consul.ConsulServer;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.kiwiproject.consul.Consul;
 
 /** An agent on another machine of a Consul cluster, which is no server. */
 final class ConsulAgent implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     private final ConsulServer server;
     private final Path directory;

@@ -14,6 +14,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ import org.kiwiproject.consul.model.health.ServiceHealth;
 /** The special behaviour of service discovery in Consul, with real agents. */
 @Tag("slow")
 class ConsulDiscoveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     @TempDir
     private static Path directory;

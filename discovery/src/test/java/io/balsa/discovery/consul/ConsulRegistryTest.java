@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,7 +33,7 @@ class ConsulRegistryTest {
             CompletableFuture<InstanceList> list =
                     registry.list(ServiceSelection.service("orders"), ReadConsistency.LINEARIZABLE);
             registry.close();
-            assertThat(list).failsWithin(Duration.ofMinutes(1)).withThrowableOfType(ExecutionException.class);
+            assertThat(list).failsWithin(TestTimeouts.DEFAULT).withThrowableOfType(ExecutionException.class);
             client.destroy();
         }
     }

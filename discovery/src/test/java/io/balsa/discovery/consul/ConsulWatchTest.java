@@ -6,6 +6,7 @@ import io.balsa.backends.consul.ConsulStub;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.Proxy;
 import java.util.Iterator;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.kiwiproject.consul.Consul;
 class ConsulWatchTest {
     private static final int FAILURE = -1;
     private static final int NONE = -2;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long PATIENCE_SECONDS = TestTimeouts.DEFAULT_SECONDS;
 
     private final ThreadTimer timer = new ThreadTimer("test");
     private final BlockingQueue<ConsulStub.Request> queries = new ArrayBlockingQueue<>(100);

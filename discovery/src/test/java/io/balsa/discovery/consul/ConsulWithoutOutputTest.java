@@ -8,6 +8,7 @@ import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ class ConsulWithoutOutputTest {
                 registry.register(healthy).join();
                 registry.register(unhealthy).join();
                 assertThat(list(registry)).containsExactlyInAnyOrder(healthy, unhealthy);
-                await().atMost(Duration.ofMinutes(1)).until(() -> client.healthClient()
+                await().atMost(TestTimeouts.DEFAULT).until(() -> client.healthClient()
                         .getHealthyServiceInstances(SERVICE)
                         .getResponse()
                         .isEmpty());

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks servers of this test only. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ProberTest {
     private static final Prober.Limits LIMITS = new Prober.Limits(256, 100_000);
     private static final AddressRule LOCAL = new AddressRule(true);
@@ -89,7 +90,7 @@ class ProberTest {
             }
         })) {
             assertThat(probe(server.port(), PATIENT)).isEqualTo(ProbeResult.GOOD);
-            await().atMost(Duration.ofMinutes(1)).until(() -> server.closedByClient() == 1);
+            await().atMost(TestTimeouts.DEFAULT).until(() -> server.closedByClient() == 1);
         }
     }
 

@@ -19,6 +19,7 @@ import io.balsa.discovery.backend.InstanceJson;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.AclSetuserArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class RedisDiscoveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final RedisDiscoveryOptions OPTIONS =
             RedisDiscoveryOptions.defaults().withTtl(Duration.ofSeconds(6)).withRequestTimeout(Duration.ofSeconds(20));
     /** A stall of a third of the TTL counts as an outage, after which a watch delivers a list instead of changes. */

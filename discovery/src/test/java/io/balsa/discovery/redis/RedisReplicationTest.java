@@ -11,6 +11,7 @@ import io.balsa.discovery.ServiceUpdate.Changed;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A registry at several Redis servers. */
 @Tag("slow")
 class RedisReplicationTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final RedisDiscoveryOptions OPTIONS =
             RedisDiscoveryOptions.defaults().withTtl(Duration.ofSeconds(6)).withRequestTimeout(Duration.ofSeconds(20));
     private static final int SLOTS = 16_384;

@@ -21,6 +21,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.node.CuttableLine;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The special behaviour of service discovery in ZooKeeper: Curator's format, and the lifetime of nodes. */
 @Tag("slow")
 class ZooKeeperDiscoveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT.multipliedBy(2);
     private static final ZooKeeperDiscoveryOptions OPTIONS =
             ZooKeeperDiscoveryOptions.defaults().withSessionTimeout(Duration.ofSeconds(6));
 

@@ -12,6 +12,7 @@ import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class ForgottenLeaseTest {
                 DistributedLock locks = NativeLock.on(session, LockOptions.renewing());
                 LockLease kept = locks.acquire("kept", TTL)) {
             acquireAndForget(locks);
-            await().atMost(Duration.ofMinutes(1)).until(() -> !warnings().isEmpty());
+            await().atMost(TestTimeouts.DEFAULT).until(() -> !warnings().isEmpty());
             assertThat(warnings()).singleElement().satisfies(warning -> assertThat(warning)
                     .contains("lock 'forgotten'", "ForgottenLeaseTest.acquireAndForget(ForgottenLeaseTest.java:"));
             assertThat(locks.isLocked("forgotten")).isTrue();

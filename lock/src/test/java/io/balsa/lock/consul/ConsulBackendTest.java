@@ -12,6 +12,7 @@ import io.balsa.lock.LockOptions;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +37,7 @@ import org.kiwiproject.consul.Consul;
 @Tag("slow")
 class ConsulBackendTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final String KEY = "balsa/locks/x";
 
     private ConsulStub consul;

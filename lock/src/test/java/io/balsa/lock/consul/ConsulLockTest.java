@@ -13,6 +13,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,7 +48,7 @@ import org.kiwiproject.consul.model.kv.Value;
 @Tag("slow")
 class ConsulLockTest {
     private static final Duration TTL = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(60);
 
     private static final String OWNER = "tester \"1\"";

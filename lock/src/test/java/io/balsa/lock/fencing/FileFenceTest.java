@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
@@ -282,18 +283,18 @@ class FileFenceTest {
                 return null;
             }));
             new Thread(work, "holder").start();
-            assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(begun.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
 
         void end() throws Exception {
             told.countDown();
-            work.get(60, TimeUnit.SECONDS);
+            work.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         }
     }
 
     private static void await(CountDownLatch latch) throws IOException {
         try {
-            if (!latch.await(60, TimeUnit.SECONDS)) {
+            if (!latch.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException("the test did not end the action");
             }
         } catch (InterruptedException e) {
@@ -319,7 +320,7 @@ class FileFenceTest {
             assertThat(file).hasContent("before");
             foreign.release();
         }
-        waiting.get(60, TimeUnit.SECONDS);
+        waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         assertThat(file).hasContent("after");
     }
 
@@ -378,7 +379,7 @@ class FileFenceTest {
                     .isInstanceOf(FenceBusyException.class);
 
             assertThat(other.write()).isEqualTo("written");
-            waiting.get(60, TimeUnit.SECONDS);
+            waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             assertThat(other.write()).isEqualTo("refused by 9");
         }
         assertThat(file).hasContent("by the next process");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -223,11 +224,11 @@ class JdbcFenceTest {
         try (Connection first = database.begin()) {
             fence.guard(first, RESOURCE, 5);
             new Thread(other, "second").start();
-            assertThat(inserting.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(inserting.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
             setContent(first, 5, "by the first");
             first.commit();
         }
-        Throwable failure = catchThrowable(() -> other.get(60, TimeUnit.SECONDS));
+        Throwable failure = catchThrowable(() -> other.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS));
         if (second < 5) {
             assertThat(failure).hasCauseInstanceOf(StaleTokenException.class);
         } else {
@@ -343,7 +344,7 @@ class JdbcFenceTest {
             setContent(older, 5, "by the older");
             older.commit();
         }
-        assertThatCode(() -> other.get(60, TimeUnit.SECONDS)).doesNotThrowAnyException();
+        assertThatCode(() -> other.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).doesNotThrowAnyException();
         assertThat(database.value(CONTENT)).isEqualTo("by the newer");
     }
 

@@ -8,6 +8,7 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.statemachine.node.CuttableLine;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A Redis server hands over to its replica, while clients know only the address of the first. */
 @Tag("slow")
 class RedisFailoverTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final String KEY = "orders";
     private static final RedisLockOptions OPTIONS =

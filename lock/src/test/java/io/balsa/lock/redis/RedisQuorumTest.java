@@ -9,6 +9,7 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.raft.client.RequestException;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Locks at three independent servers, some of which fail. */
 @Tag("slow")
 class RedisQuorumTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String KEY = "orders";
     private static final String LOCK = "balsa:lock:" + KEY;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.backends.redis.RedisProcess;
 import io.balsa.backends.zookeeper.ZooKeeperEnsemble;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.testrules.TestTimeouts;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class UnloadingTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     @TempDir
     private Path directory;

@@ -16,6 +16,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.node.CuttableLine;
 import io.balsa.statemachine.session.SessionExpiredException;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("FutureReturnValueIgnored")
 @Tag("slow")
 class ZooKeeperLockTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT.multipliedBy(2);
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(40);
 

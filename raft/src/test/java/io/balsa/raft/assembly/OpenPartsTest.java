@@ -3,6 +3,7 @@ package io.balsa.raft.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Parts are closed in order, no matter which thread closes them and when. */
-@Timeout(60)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class OpenPartsTest {
     private final OpenParts parts = new OpenParts("node n1");
     private final List<String> closed = new CopyOnWriteArrayList<>();

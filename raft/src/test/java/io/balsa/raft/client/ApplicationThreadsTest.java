@@ -2,6 +2,7 @@ package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testrules.TestTimeouts;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +15,7 @@ class ApplicationThreadsTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(latch.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.port.Clock;
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ThreadTimerTest {
     private final ThreadTimer timer = new ThreadTimer("timer-under-test");
     private final BlockingQueue<String> ran = new LinkedBlockingQueue<>();

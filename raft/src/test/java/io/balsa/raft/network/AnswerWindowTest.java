@@ -8,6 +8,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ class AnswerWindowTest {
                         client.submit(read).thenApply(response -> ((ClientResponse.Answer) response).answer().length));
             }
             for (CompletableFuture<Integer> answer : answers) {
-                assertThat(answer.get(60, TimeUnit.SECONDS)).isEqualTo(MIB);
+                assertThat(answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(MIB);
             }
         }
     }

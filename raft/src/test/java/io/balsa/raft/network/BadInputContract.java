@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Bad input on a port closes its connection and is logged once. Other connections stay. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 abstract class BadInputContract {
     static final String CLUSTER = "test";
     static final long HANDSHAKE_TIMEOUT_MILLIS = 1_500;

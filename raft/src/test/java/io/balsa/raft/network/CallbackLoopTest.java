@@ -3,6 +3,7 @@ package io.balsa.raft.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.DaemonThreads;
+import io.balsa.testrules.TestTimeouts;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class CallbackLoopTest {
     /** Runs what the loop passes on, also when a busy machine makes a short callback last. */
     @AutoClose("shutdownNow")

@@ -11,6 +11,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the certificate of a client proves at the port for clients. The members are n1, and n2, which came back without its data. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class CertificateUsersTest {
     @TempDir
     private Path folder;
@@ -61,7 +62,7 @@ class CertificateUsersTest {
             CompletableFuture<ClientResponse> answer = client.submit(new ClientRequest.Propose(new byte[] {7}));
             Doorkeeper.Visitor visitor = service.next();
             visitor.accept();
-            assertThat(answer.get(60, TimeUnit.SECONDS)).isInstanceOf(ClientResponse.Applied.class);
+            assertThat(answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ClientResponse.Applied.class);
             return visitor.identity();
         }
     }

@@ -14,6 +14,7 @@ import io.balsa.raft.port.Credentials;
 import io.balsa.raft.proto.ClientResponseFrame;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
+import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How a client proves its user, and what its requests are told if it can't. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ClientUsersTest {
     private static final Credentials ALICE = Credentials.password("alice", "open sesame");
     private static final ClientRequest REQUEST = new ClientRequest.Propose(new byte[] {7});
@@ -82,7 +83,7 @@ class ClientUsersTest {
     }
 
     private static ClientResponse get(CompletableFuture<ClientResponse> answer) throws Exception {
-        return answer.get(60, TimeUnit.SECONDS);
+        return answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client with one address, whose real connections pass a proxy that drops or slows them. {@link ServerLinkTest} has the timing. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class FaultyLinkTest {
     private static final Duration NEVER = Duration.ofHours(1);
     private static final Duration SHORTER_THAN_THE_TRANSFER = Duration.ofSeconds(3);
@@ -81,7 +82,7 @@ class FaultyLinkTest {
     void anIdleWatchMovesToANewConnection() throws InterruptedException {
         connect(NEVER, 1_000);
         var watch = client.watch(ReadConsistency.LOCAL, 0, new byte[1], NEVER, answer -> true);
-        assertThat(node.parked.poll(30, TimeUnit.SECONDS)).isNotNull();
+        assertThat(node.parked.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         proxy.dropConnections();
         node.parked.take().answer().complete(new ClientResponse.Answer(7, new byte[0]));
         assertThat(watch.join().orElseThrow().appliedIndex()).isEqualTo(7);

@@ -13,6 +13,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.storage.KnownPeers;
 import io.balsa.raft.tls.TestCertificates;
+import io.balsa.testrules.TestTimeouts;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a leader takes a connection that says whose requests it carries. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ForwardedConnectionTest {
     private static final HostAndPort ANY_PORT = new HostAndPort("127.0.0.1", 0);
     private static final String CLIENT = "192.0.2.7";

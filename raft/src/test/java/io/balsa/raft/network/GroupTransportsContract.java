@@ -11,6 +11,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.GroupTransports;
 import io.balsa.raft.port.Transport;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The rules for every implementation of {@link GroupTransports}. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 public abstract class GroupTransportsContract {
     static final NodeId A = NodeId.of("a");
     static final NodeId B = NodeId.of("b");

@@ -29,6 +29,7 @@ import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.proto.HelloReply.Verdict;
 import io.balsa.raft.proto.PeerFrame;
 import io.balsa.raft.storage.KnownPeers;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three hosts and some groups over TCP, with one connection each way between any two hosts. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class NettyHostsTest {
     private static final String CLUSTER = "many";

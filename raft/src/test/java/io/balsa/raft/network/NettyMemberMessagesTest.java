@@ -13,6 +13,7 @@ import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.proto.PeerFrame;
+import io.balsa.testrules.TestTimeouts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class NettyMemberMessagesTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");

@@ -20,6 +20,7 @@ import io.balsa.raft.proto.PeerFrame;
 import io.balsa.raft.storage.Introduction;
 import io.balsa.raft.storage.KnownPeers;
 import io.balsa.raft.storage.SnapshotStorageContract;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The servers that a transport accepts, and its reaction to all others. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class NettyTransportHandshakeTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");

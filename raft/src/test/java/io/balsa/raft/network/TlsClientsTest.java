@@ -14,6 +14,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which clients a port with TLS serves, and what the others are told. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class TlsClientsTest {
     private static final ClientRequest REQUEST = new ClientRequest.Propose(new byte[] {7});
     private static final Optional<TlsOptions> PLAIN = Optional.empty();
@@ -76,7 +77,7 @@ class TlsClientsTest {
     private ClientResponse ask(int port, Optional<TlsOptions> options) throws Exception {
         try (NettyRaftService client = new NettyRaftService(
                 new HostAndPort("127.0.0.1", port), "", Patience.CLIENT_LIMITS, Tls.open(options), threads)) {
-            return client.submit(REQUEST).get(30, TimeUnit.SECONDS);
+            return client.submit(REQUEST).get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -13,6 +13,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.storage.KnownPeers;
 import io.balsa.raft.tls.TestCertificates;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which nodes connect to each other by TLS, and what the log says about the others. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class TlsNodesTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");

@@ -10,6 +10,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Transport;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The rules for every implementation of {@link Transport}. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 public abstract class TransportContract {
     public static final NodeId A = NodeId.of("a");
     static final NodeId B = NodeId.of("b");

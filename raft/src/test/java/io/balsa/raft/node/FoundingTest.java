@@ -12,6 +12,7 @@ import io.balsa.raft.port.Refusal;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.port.Transport;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -162,7 +163,7 @@ class FoundingTest {
             node.start();
             transport.receiver.onWelcome(N2);
             transport.receiver.onWelcome(N3);
-            assertThat(node.halted()).failsWithin(Duration.ofSeconds(30));
+            assertThat(node.halted()).failsWithin(TestTimeouts.DEFAULT);
             assertThat(stages).containsExactly(Identification.Stage.FOUNDING);
         }
     }

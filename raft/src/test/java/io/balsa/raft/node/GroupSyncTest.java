@@ -11,6 +11,7 @@ import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.SharedTaskRunner;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
+import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Many writers, one sync. */
 class GroupSyncTest {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long PATIENCE_SECONDS = TestTimeouts.DEFAULT_SECONDS;
 
     /** Notes its syncs. */
     private static final class Noting implements GroupLogs {

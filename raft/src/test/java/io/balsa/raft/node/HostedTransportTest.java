@@ -9,6 +9,7 @@ import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.SharedTaskRunner;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
+import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +23,7 @@ class HostedTransportTest {
     private static final NodeId N1 = NodeId.of("n1");
     private static final NodeId N2 = NodeId.of("n2");
     private static final Message MESSAGE = new Message.RequestVoteResponse(N1, N2, 3, true);
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long PATIENCE_SECONDS = TestTimeouts.DEFAULT_SECONDS;
 
     /** Notes all calls. */
     private record Noting(List<String> calls) implements Transport {

@@ -11,6 +11,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.SystemClock;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Some real nodes with real threads in this JVM, over memory and a network whose links can be cut. */
 final class TestCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     /** One server with its parts. The storages stay when its node is closed. */
     static final class Server {

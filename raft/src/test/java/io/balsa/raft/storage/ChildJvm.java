@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.testrules.TestTimeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A separate JVM with this test's class path, for effects that appear only when a process ends. */
 public final class ChildJvm implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = TestTimeouts.DEFAULT_SECONDS;
 
     private final Process process;
     private final BufferedReader output;

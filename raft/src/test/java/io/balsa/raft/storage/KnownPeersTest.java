@@ -8,6 +8,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.KnownPeers.Verdict;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,7 +150,7 @@ class KnownPeersTest {
 
     /** The thread that receives marks also sends the leader's heartbeats, so it must not wait for the disk. */
     @Test
-    @Timeout(60)
+    @Timeout(TestTimeouts.TEST_SECONDS)
     void marksAreReceivedAndPassedOnWhileTheDiskHangs() throws InterruptedException {
         AtomicReference<CountDownLatch> busy = new AtomicReference<>(new CountDownLatch(0));
         CountDownLatch writes = new CountDownLatch(1);

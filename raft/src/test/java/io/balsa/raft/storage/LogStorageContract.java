@@ -11,6 +11,7 @@ import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -394,12 +395,12 @@ public abstract class LogStorageContract {
             }
             done.set(true);
             for (Future<?> result : results) {
-                result.get(30, TimeUnit.SECONDS);
+                result.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             }
         } finally {
             done.set(true);
             readers.shutdown();
-            assertThat(readers.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(readers.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -421,11 +422,11 @@ public abstract class LogStorageContract {
                 log.append(entries(6, 15, term));
             }
             done.set(true);
-            result.get(30, TimeUnit.SECONDS);
+            result.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         } finally {
             done.set(true);
             readers.shutdown();
-            assertThat(readers.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(readers.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 }

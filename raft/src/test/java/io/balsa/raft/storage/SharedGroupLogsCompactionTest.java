@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.port.LogStorage;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,15 +175,15 @@ class SharedGroupLogsCompactionTest {
                 }
             });
             for (Future<?> result : results) {
-                result.get(60, TimeUnit.SECONDS);
+                result.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             }
             done.set(true);
-            compactor.get(60, TimeUnit.SECONDS);
-            reader.get(60, TimeUnit.SECONDS);
+            compactor.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
+            reader.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         } finally {
             done.set(true);
             threads.shutdown();
-            assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(threads.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(SegmentFiles.list(directory).firstKey()).isGreaterThan(1);
         logs.close();

@@ -3,6 +3,7 @@ package io.balsa.raft.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.TaskLoop;
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -72,7 +73,7 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
             // Waiting tasks still run, as on an event loop. Timers do not.
             executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             executor.shutdown();
-            assertThat(executor.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(executor.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.raft.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** When and on which thread the tasks of a node have their turns. Only the test moves the clock. */
 abstract class TaskRunnerContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     final AtomicLong nanoTime = new AtomicLong();
     final List<Throwable> failures = new CopyOnWriteArrayList<>();

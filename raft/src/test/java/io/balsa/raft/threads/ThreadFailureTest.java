@@ -3,6 +3,7 @@ package io.balsa.raft.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What becomes of the tasks when a thread can't start, or fails between two turns. */
-@Timeout(60)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ThreadFailureTest {
     private static final long PATIENCE_MILLIS = 10_000;
     private final OutOfMemoryError noThread = new OutOfMemoryError("unable to create native thread");

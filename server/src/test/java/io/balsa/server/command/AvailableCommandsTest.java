@@ -12,6 +12,7 @@ import io.balsa.server.support.Transcript;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Commands for maps and services with the strategy ap, at one node of three. The others never start, so there is no quorum. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class AvailableCommandsTest {
     private static final CapOptions OPTIONS =
             CapOptions.read(Map.of("cap.strategy", "ap", "cap.services.pay", "cp", "cap.maps.pay", "cp"));

@@ -8,6 +8,7 @@ import io.balsa.server.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -15,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Commands of operators for a node with a section {@code cap}, and what clients notice. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class CapCommandTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
 
     private CapStart cap;
     private CoordinationNode node;

@@ -9,6 +9,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.LostAnswers;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.testrules.TestTimeouts;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The connection ends after a node has made a write to a map, and before the client has the answer. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("case-106")
 class LostMapAnswerTest {
     private static final CapStart CAP = new CapStart(Optional.of(CapOptions.read(Map.of("cap.strategy", "ap"))));

@@ -9,6 +9,7 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.ExitCode;
 import io.balsa.server.support.Cli;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,10 +22,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Maps that need no quorum, while nodes join a cluster, come back without their data, and leave it. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("case-105")
 class MapsOfChangedMembersTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
 
     private final String first = "127.0.0.1:" + LocalPorts.free();
     private final String second = "127.0.0.1:" + LocalPorts.free();

@@ -16,6 +16,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class PartitionCommandTest {
                 Partitions outbox = Partitions.of(session, "outbox", 2)
                         .instanceId("relay-0", Duration.ZERO)
                         .join(partition -> partition.awaitRevocation(Duration.ofHours(1)))) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> outbox.owned().size() == 2);
+            await().atMost(TestTimeouts.DEFAULT).until(() -> outbox.owned().size() == 2);
             outbox.owned().get(1).checkpoint(4711);
             session.keyValues().put("partition/of an application", "");
             String at = cluster.clientAddresses();
@@ -56,7 +57,7 @@ class PartitionCommandTest {
     void aUserNeedsOnlyThePrefixOfItsGroup(@TempDir Path folder) throws IOException {
         try (LocalCluster cluster = LocalCluster.start(1)) {
             String at = cluster.clientAddresses();
-            cluster.awaitLeader(Duration.ofMinutes(1));
+            cluster.awaitLeader(TestTimeouts.DEFAULT);
             String token;
             try (StateClient operator = cluster.nodes().get(0).withoutSession(SessionOptions.defaults())) {
                 Users users = operator.users();
@@ -73,7 +74,7 @@ class PartitionCommandTest {
                                     .credentials(Credentials.token(token))
                                     .build());
                     Partitions outbox = Partitions.of(session, "outbox", 1).join(idle)) {
-                await().atMost(Duration.ofMinutes(1)).until(() -> outbox.owned().size() == 1);
+                await().atMost(TestTimeouts.DEFAULT).until(() -> outbox.owned().size() == 1);
                 outbox.owned().get(0).checkpoint(4711);
 
                 assertThatThrownBy(() -> Partitions.of(session, "other", 1).join(idle))

@@ -9,6 +9,7 @@ import io.balsa.server.support.Cli;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import io.balsa.transaction.saga.Saga;
 import io.balsa.transaction.saga.SagaInfo;
 import io.balsa.transaction.saga.SagaState;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code balsa saga}, and the same by HTTP. Each test has a definition of its own. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class SagaCommandTest {
     @TempDir
     private static Path directory;

@@ -1,6 +1,7 @@
 package io.balsa.server.doors;
 
 import io.balsa.server.doors.ClusterInState.State;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The column of {@link DoorsInAllStatesTest} for a cluster of which one node has this version, and two a released one. */
 @Tag("case-93")
-@Timeout(300)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class DoorsDuringUpgradeIT {
     private static DoorStory story;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.balsa.server.doors.ClusterInState.State;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code DoorsDuringUpgradeIT} has the last column, since it needs processes of a released version.
  */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class DoorsInAllStatesTest {
     @TempDir

@@ -13,6 +13,7 @@ import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one door writes, each other door reads. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class DoorsTest {
     private static final int NAMES_OF_PAIR = 8;
 

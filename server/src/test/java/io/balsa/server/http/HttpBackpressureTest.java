@@ -8,6 +8,7 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryBudget.Use;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The HTTP port at its limits of memory and connections. No timeout of the port frees anything within the time of a test. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class HttpBackpressureTest {
     private static final Duration NEVER = Duration.ofHours(1);
     private static final PortLimits LIMITS =

@@ -11,6 +11,7 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Transcript;
+import io.balsa.testrules.TestTimeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -223,7 +224,7 @@ class HttpPortTest {
                     both,
                     "PUT /p" + head + "100\r\n\r\n" + "x".repeat(100) + "PUT /waits" + head + "800\r\n\r\n"
                             + "x".repeat(800));
-            assertThat(secondArrived.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(secondArrived.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(requests.usedBytes()).isGreaterThanOrEqualTo(BodyAdmission.memoryOf(800));
             second.complete(Page.sentence(200, "done"));
             await().atMost(JarProcess.PATIENCE).until(() -> requests.usedBytes() == 0);
@@ -273,7 +274,7 @@ class HttpPortTest {
         try (HttpPort strict = open(pages, limits);
                 Socket socket = connect(strict)) {
             send(socket, "GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            assertThat(ended.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(ended.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 

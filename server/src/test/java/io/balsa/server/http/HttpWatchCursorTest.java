@@ -9,6 +9,7 @@ import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ids of server-sent events, from which a client resumes. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class HttpWatchCursorTest {
     private static BufferedReader get(HostAndPort address, String path) throws IOException {
         return new BufferedReader(new InputStreamReader(

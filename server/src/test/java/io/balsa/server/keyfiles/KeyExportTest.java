@@ -13,6 +13,7 @@ import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.transaction.Action;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An export shows one revision, whatever is written between its pages. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class KeyExportTest {
     private static final int KEYS = 3_500;
     /** More than the largest history holds. */

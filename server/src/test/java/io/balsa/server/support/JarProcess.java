@@ -3,6 +3,7 @@ package io.balsa.server.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
 /** A process {@code java -jar balsa.jar …}, with its output. */
 public final class JarProcess implements AutoCloseable {
     /** The longest wait of a test. It is long, since the machine may be busy, and no test asserts a time. */
-    public static final Duration PATIENCE = Duration.ofMinutes(3);
+    public static final Duration PATIENCE = TestTimeouts.DEFAULT.multipliedBy(3);
 
     private static final AtomicInteger COUNT = new AtomicInteger();
 

@@ -13,6 +13,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
+import io.balsa.testrules.TestTimeouts;
 import io.balsa.transaction.groups.GroupTransaction;
 import io.balsa.transaction.groups.GroupTransactionResult;
 import io.balsa.transaction.groups.GroupTransactions;
@@ -103,7 +104,7 @@ class GroupTransactionsIT {
         Map<String, Session> sessions = new LinkedHashMap<>();
         // The machine may be busy, and a killed server takes a while to come back.
         SessionOptions patient =
-                SessionOptions.builder().requestTimeout(Duration.ofSeconds(30)).build();
+                SessionOptions.builder().requestTimeout(TestTimeouts.DEFAULT).build();
         clusters.forEach((name, cluster) -> sessions.put(name, Session.connect(cluster.addresses(), patient)));
         try (GroupTransactions transactions = GroupTransactions.over(sessions)) {
             GroupTransaction opening = transactions.transaction();

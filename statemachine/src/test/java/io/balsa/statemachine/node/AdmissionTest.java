@@ -25,6 +25,7 @@ import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.RegisterService;
 import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.Transact;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -72,7 +73,7 @@ class AdmissionTest {
     @BeforeAll
     static void electLeader() {
         leader = TestCluster.inMemory(1);
-        leader.node("n1").awaitReady(Duration.ofMinutes(1));
+        leader.node("n1").awaitReady(TestTimeouts.DEFAULT);
         assertThat(leader.node("n1").status().role()).isEqualTo(Role.LEADER);
     }
 

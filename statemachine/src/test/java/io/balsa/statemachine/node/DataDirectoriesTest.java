@@ -13,6 +13,7 @@ import io.balsa.raft.storage.StoppedNode;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -125,7 +126,7 @@ class DataDirectoriesTest {
     /** Asks the present leader until it has made a change. */
     private static void change(TestCluster cluster, MembershipChange change) {
         Awaitility.await()
-                .atMost(30, TimeUnit.SECONDS)
+                .atMost(TestTimeouts.DEFAULT)
                 .until(() -> cluster.node(cluster.awaitLeader())
                                 .changeMembership(change)
                                 .get()
@@ -170,7 +171,7 @@ class DataDirectoriesTest {
             Files.move(latest, cluster.dataDirectory("n1"));
             cluster.start("n1");
             Awaitility.await()
-                    .atMost(30, TimeUnit.SECONDS)
+                    .atMost(TestTimeouts.DEFAULT)
                     .until(() -> cluster.node("n1").status().leader().isPresent());
         }
     }
@@ -180,7 +181,7 @@ class DataDirectoriesTest {
         try (TestCluster cluster = TestCluster.stopped(3, directory)) {
             cluster.start("n1");
             cluster.start("n2");
-            Awaitility.await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> assertThat(
+            Awaitility.await().atMost(TestTimeouts.DEFAULT).untilAsserted(() -> assertThat(
                             cluster.node("n1").status().exclusion())
                     .hasValueSatisfying(waiting -> {
                         assertThat(waiting.reason()).isEqualTo(Exclusion.Reason.WAITING);
@@ -197,7 +198,7 @@ class DataDirectoriesTest {
             cluster.start("n3");
             fill(cluster, "a");
             // Two nodes are enough to serve, and the third one may still have to meet them.
-            Awaitility.await().atMost(30, TimeUnit.SECONDS).untilAsserted(() -> assertThat(cluster.nodes())
+            Awaitility.await().atMost(TestTimeouts.DEFAULT).untilAsserted(() -> assertThat(cluster.nodes())
                     .allSatisfy(node -> assertThat(node.status().exclusion()).isEmpty()));
         }
     }
@@ -265,7 +266,7 @@ class DataDirectoriesTest {
     }
 
     private static Exclusion excluded(TestCluster cluster, String id) throws Exception {
-        return cluster.node(id).excluded().get(30, TimeUnit.SECONDS);
+        return cluster.node(id).excluded().get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Waits until a node has stored the present mark of another node's directory. */
@@ -277,7 +278,7 @@ class DataDirectoriesTest {
                 .substring("lineage=".length());
         Path known = cluster.dataDirectory(id).resolve("known-peers-lineages");
         Awaitility.await()
-                .atMost(30, TimeUnit.SECONDS)
+                .atMost(TestTimeouts.DEFAULT)
                 .until(() -> Files.exists(known) && Files.readString(known).contains(lineage));
     }
 

@@ -9,6 +9,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.SessionState;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ class FirstSessionTest {
                     .map(node -> CompletableFuture.supplyAsync(node::openSession))
                     .toList();
             for (CompletableFuture<Session> one : opening) {
-                Session session = one.get(60, TimeUnit.SECONDS);
+                Session session = one.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
                 assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
                 String key = "key" + session.id();
                 session.keyValues().put(key, "value");
@@ -71,7 +72,7 @@ class FirstSessionTest {
             CoordinationNode node = cluster.start("n1");
             CompletableFuture<Session> opening = CompletableFuture.supplyAsync(node::openSession);
             cluster.stop("n1");
-            assertThatThrownBy(() -> opening.get(30, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> opening.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("node n1 is closed");
         }
@@ -103,7 +104,7 @@ class FirstSessionTest {
                 });
                 cluster.start("n2");
 
-                assertThat(connected).succeedsWithin(Duration.ofSeconds(60));
+                assertThat(connected).succeedsWithin(TestTimeouts.DEFAULT);
                 assertThat(session.id()).isPositive();
             }
         }
@@ -118,7 +119,7 @@ class FirstSessionTest {
             CompletableFuture<Long> waiting = session.keyValues().putAsync("key", new byte[0]);
             cluster.stop("n1");
             assertThat(waiting)
-                    .failsWithin(Duration.ofSeconds(30))
+                    .failsWithin(TestTimeouts.DEFAULT)
                     .withThrowableThat()
                     .withMessageContaining("the session is closed");
             assertThat(session.state()).isEqualTo(SessionState.CLOSED);
@@ -156,7 +157,7 @@ class FirstSessionTest {
             CompletableFuture<Session> opening =
                     CompletableFuture.supplyAsync(() -> Session.connect(address, waitingFor(Duration.ofSeconds(60))));
             cluster.start("n1");
-            try (Session session = opening.get(60, TimeUnit.SECONDS)) {
+            try (Session session = opening.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)) {
                 assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
             }
         }

@@ -24,6 +24,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Embedded nodes that advertise an address at which nothing listens, and clients that reach one follower. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class ForwardingTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
     private static final SessionOptions OPTIONS =
             SessionOptions.builder().requestTimeout(LONG).ttl(LONG).build();
 

@@ -11,6 +11,7 @@ import io.balsa.raft.port.Watcher;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.proto.WatchKey;
+import io.balsa.testrules.TestTimeouts;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class LeftWatchesTest {
             left.end();
             ClientResponse response = node.raft()
                     .submit(new ClientRequest.Read(ReadConsistency.LOCAL, 0, QUERY, 600_000, RequestTrace.NONE, left))
-                    .get(1, TimeUnit.MINUTES);
+                    .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
             assertThat(response).isInstanceOf(ClientResponse.ReadTimedOut.class);
             assertThat(node.raft().figures().requests().get(1).pending()).isZero();
         }

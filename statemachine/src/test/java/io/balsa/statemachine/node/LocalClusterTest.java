@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The operations that tests of applications use on a cluster in the JVM. */
 @Tag("slow")
 class LocalClusterTest {
-    private static final Duration LONG_WAIT = Duration.ofSeconds(30);
+    private static final Duration LONG_WAIT = TestTimeouts.DEFAULT;
     /** A request may have to wait for an election. */
     private static final SessionOptions PATIENT =
             SessionOptions.builder().requestTimeout(LONG_WAIT).build();

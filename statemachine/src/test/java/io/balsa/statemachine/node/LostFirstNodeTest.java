@@ -11,6 +11,7 @@ import io.balsa.raft.port.Exclusion;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The first node of a cluster knew only itself. Others were added later, and it loses its data while they are down. */
 class LostFirstNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration LONG = Duration.ofMinutes(10);
 
     private final List<Integer> ports = LocalPorts.free(3);

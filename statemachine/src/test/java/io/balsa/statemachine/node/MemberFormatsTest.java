@@ -22,6 +22,7 @@ import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -198,17 +199,17 @@ class MemberFormatsTest {
                 Command.newBuilder().setVersion(FormatVersions.COMMAND).build().toByteArray();
         try (TestCluster cluster = TestCluster.durable(3, directory)) {
             try (RaftClient client = connect(cluster)) {
-                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> isTaken(client, newest));
+                Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> isTaken(client, newest));
             }
             // Any other node may lead later, so each of them must know it.
             Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
+                    .atMost(TestTimeouts.DEFAULT)
                     .until(() -> hasHeardOf(cluster, "n1", "n3") && hasHeardOf(cluster, "n2", "n3"));
             List.of("n1", "n2", "n3").forEach(cluster::stop);
             cluster.start("n1");
             cluster.start("n2");
             try (RaftClient client = connect(cluster)) {
-                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> isTaken(client, newest));
+                Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> isTaken(client, newest));
             }
         }
     }

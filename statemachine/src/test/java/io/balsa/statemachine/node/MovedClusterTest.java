@@ -11,6 +11,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +28,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with new addresses, for example after a restore from a backup, in another network or in a new container. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class MovedClusterTest {
     private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     @TempDir
     Path temporary;

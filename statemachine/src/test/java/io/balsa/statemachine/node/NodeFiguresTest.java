@@ -3,6 +3,7 @@ package io.balsa.statemachine.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -23,7 +24,7 @@ class NodeFiguresTest {
 
             cluster.start("n2");
             cluster.start("n3");
-            cluster.nodes().forEach(node -> node.awaitReady(Duration.ofSeconds(60)));
+            cluster.nodes().forEach(node -> node.awaitReady(TestTimeouts.DEFAULT));
             Awaitility.await().until(() -> first.reachableMembers().size() == 3 && first.leaderChanges() > 0);
 
             String leader = cluster.awaitLeader();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class NodeMetricsTest {
         try (TestCluster cluster = TestCluster.stopped(1, directory)) {
             CoordinationNode node = cluster.start("n1");
             new NodeMetrics(node).bindTo(registry);
-            node.awaitReady(Duration.ofSeconds(60));
+            node.awaitReady(TestTimeouts.DEFAULT);
             try (Session session = node.openSession()) {
                 session.keyValues().put("k", new byte[] {1});
                 assertThat(registry.get("balsa.raft.leader.known").gauge().value())

@@ -10,6 +10,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ class NodeSessionsTest {
         node.close();
         assertThat(session.state()).isEqualTo(SessionState.CLOSED);
         assertThat(session.remaining()).isZero();
-        assertThatThrownBy(() -> waiting.get(30, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("session " + id + " is closed");
         assertThatThrownBy(() -> session.keyValues().put("key", "value"))

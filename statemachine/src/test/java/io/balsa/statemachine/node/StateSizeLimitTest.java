@@ -18,6 +18,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import org.awaitility.Awaitility;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class StateSizeLimitTest {
     private static final long MIB = 1 << 20;
     private static final int VALUE_BYTES = 200_000;
-    private static final Duration LONG_WAIT = Duration.ofSeconds(60);
+    private static final Duration LONG_WAIT = TestTimeouts.DEFAULT;
 
     @Test
     void aFullStateRefusesOnlyValues() {

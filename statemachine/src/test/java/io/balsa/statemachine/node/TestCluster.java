@@ -1,5 +1,6 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /** A {@link LocalCluster} for tests of Balsa, in memory or with data directories. */
 public final class TestCluster implements AutoCloseable {
-    private static final Duration LONG_WAIT = Duration.ofSeconds(30);
+    private static final Duration LONG_WAIT = TestTimeouts.DEFAULT;
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
 
     private final LocalCluster cluster;

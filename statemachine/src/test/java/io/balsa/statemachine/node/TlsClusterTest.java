@@ -7,6 +7,7 @@ import io.balsa.raft.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,10 +22,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes whose connections all use TLS. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class TlsClusterTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration LONG = TestTimeouts.DEFAULT;
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     @TempDir

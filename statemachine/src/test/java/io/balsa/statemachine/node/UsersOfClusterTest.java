@@ -21,6 +21,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users of a cluster of three nodes. They come to a follower, whose requests go on to the leader. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class UsersOfClusterTest {
     private static final SessionOptions OPTIONS = SessionOptions.defaults();
@@ -67,12 +68,12 @@ class UsersOfClusterTest {
                             node.user(client(Optional.empty())).join().withoutSession(OPTIONS)) {
                 unknown.keyValues().put("shop/a", "1");
                 Users users = application.users();
-                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> isAdded(users, "root"));
+                Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> isAdded(users, "root"));
                 assertThatThrownBy(() -> unknown.keyValues().put("shop/a", "2"))
                         .isInstanceOf(AccessDeniedException.class)
                         .hasMessageContaining("this cluster has users");
                 // The leader has refused the command. Local reads know what this node has applied.
-                Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::hasUsers);
+                Awaitility.await().atMost(TestTimeouts.DEFAULT).until(node::hasUsers);
                 assertThatThrownBy(() -> unknown.keyValues().get("shop/a", ReadConsistency.LOCAL))
                         .isInstanceOf(AccessDeniedException.class);
 
@@ -142,12 +143,12 @@ class UsersOfClusterTest {
                             told.add(cause.getClass().getSimpleName());
                         }
                     });
-                    assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo("none");
+                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo("none");
                     application.keyValues().put("shop/a", "1");
-                    assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo("1");
+                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo("1");
                     users.revoke("shop", "reader");
                     application.keyValues().put("shop/a", "2");
-                    assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo("AccessDeniedException");
+                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo("AccessDeniedException");
                 }
             }
         }

@@ -10,6 +10,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.proto.Error;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -86,11 +87,11 @@ class BackgroundSessionTest {
         session.locks().watch("watched", other).close();
         try (LockWatch watch = session.locks().watch("watched", listener)) {
             assertThat(watch).isNotNull();
-            assertThat(states.poll(30, TimeUnit.SECONDS)).isEqualTo(SessionState.LOST);
+            assertThat(states.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(SessionState.LOST);
             server.unreachable(false);
-            assertThat(told.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(told.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
-        assertThat(states.poll(30, TimeUnit.SECONDS)).isEqualTo(SessionState.CONNECTED);
+        assertThat(states.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(SessionState.CONNECTED);
         assertThat(toldOther.getCount()).isEqualTo(1);
     }
 

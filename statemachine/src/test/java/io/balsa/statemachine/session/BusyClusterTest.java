@@ -8,6 +8,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node that refuses commands since it gets too many, and answers each of them. */
-@Timeout(60)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class BusyClusterTest {
     private final AtomicBoolean isBusy = new AtomicBoolean();
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.RequestException;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clients send each request to another gateway, and again if it fails, while the cluster loses one leader after the other. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 @Tag("random")
 class DetachedLeasesFaultsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final int CLIENTS = 4;
     private static final int LOST_LEADERS = 2;
     /** Longer than the test, so that no lock ends by itself. */

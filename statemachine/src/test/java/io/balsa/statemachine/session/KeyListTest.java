@@ -9,6 +9,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.proto.Query;
+import io.balsa.testrules.TestTimeouts;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,7 +62,7 @@ class KeyListTest {
         assertThatThrownBy(cut::text).isInstanceOf(IllegalStateException.class);
         assertThat(values.list(KeyRange.of("plain/").after("plain/a"))).hasSize(1);
         assertThat(values.listAsync(KeyRange.of("plain/").first(1), ReadConsistency.LOCAL)
-                        .get(1, TimeUnit.MINUTES))
+                        .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .extracting(KeyInfo::key)
                 .containsExactly("plain/a");
         assertThat(values.list(KeyRange.of("nothing"))).isEmpty();
@@ -76,7 +77,7 @@ class KeyListTest {
                 // A session takes up to 512 commands at a time.
                 if (writes.size() == 250) {
                     CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
-                            .get(1, TimeUnit.MINUTES);
+                            .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
                     writes.clear();
                 }
             }
@@ -88,7 +89,7 @@ class KeyListTest {
         assertThat(client.keyValues().list(range.first(1_500))).hasSize(1_500);
         assertThat(client.keyValues()
                         .listAsync(range, ReadConsistency.LINEARIZABLE)
-                        .get(1, TimeUnit.MINUTES))
+                        .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .hasSize(2_500);
     }
 

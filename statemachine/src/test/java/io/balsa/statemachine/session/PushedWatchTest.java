@@ -7,6 +7,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Watcher;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Watches over TCP, through a port that counts their queries. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class PushedWatchTest {
     @RegisterExtension
     static final TestClients CLIENTS = new TestClients(1);
@@ -131,7 +132,7 @@ class PushedWatchTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(60, TimeUnit.SECONDS);
+        T next = queue.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         assertThat(next).as("told in time").isNotNull();
         return next;
     }

@@ -7,6 +7,7 @@ import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.WatchServices;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ class RegistryOverNetworkTest {
     private static final int CLIENTS = 10;
     private static final int WATCHERS = 10_000;
     private static final SessionOptions PATIENT = SessionOptions.builder()
-            .requestTimeout(Duration.ofMinutes(1))
+            .requestTimeout(TestTimeouts.DEFAULT)
             .ttl(Duration.ofMinutes(2))
             .build();
 

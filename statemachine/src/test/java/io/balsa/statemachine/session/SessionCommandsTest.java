@@ -19,6 +19,7 @@ import io.balsa.statemachine.proto.LockQueued;
 import io.balsa.statemachine.proto.LockReleased;
 import io.balsa.statemachine.proto.Result;
 import io.balsa.statemachine.proto.SessionOpened;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,9 +168,9 @@ class SessionCommandsTest {
         CompletableFuture<Boolean> released = session.locks().releaseAsync(new LockId("job", 7, 1, 1));
         Thread ending = new Thread(session::detach);
         ending.start();
-        await().atMost(Duration.ofMinutes(1)).until(() -> session.state() == SessionState.CLOSED);
+        await().atMost(TestTimeouts.DEFAULT).until(() -> session.state() == SessionState.CLOSED);
         server.answer(1, Result.newBuilder().setLockReleased(LockReleased.getDefaultInstance()));
-        assertThat(released.get(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(released.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
         ending.join();
     }
 

@@ -17,6 +17,7 @@ import io.balsa.statemachine.client.engine.SessionThreads;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Error;
 import io.balsa.statemachine.proto.GetKey;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,7 +195,7 @@ class SessionFaultsTest {
         assertThat(session.remaining()).isZero();
         server.unreachable(false);
         assertThat(session.locks()
-                        .release(waiting.get(30, TimeUnit.SECONDS).orElseThrow().id()))
+                        .release(waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow().id()))
                 .as("the first holder ended with its session")
                 .isTrue();
         // Listeners have a thread of their own. If timers are late, the session is lost without being suspended first.
@@ -210,7 +211,7 @@ class SessionFaultsTest {
         awaitThat(() -> other.locks().show("rearm").waiters().size() == 1);
         server.loseAnswersToReads(2);
         other.locks().release(held.id());
-        LockGrant grant = waiting.get(30, TimeUnit.SECONDS).orElseThrow();
+        LockGrant grant = waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow();
         assertThat(grant.token()).isGreaterThan(held.token());
     }
 
@@ -229,9 +230,9 @@ class SessionFaultsTest {
                 CompletableFuture.supplyAsync(() -> session.keyValues().put("window", "last"));
         server.silent(false);
         for (CompletableFuture<Long> command : sent) {
-            assertThat(command.get(30, TimeUnit.SECONDS)).isPositive();
+            assertThat(command.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isPositive();
         }
-        assertThat(waiting.get(30, TimeUnit.SECONDS)).isPositive();
+        assertThat(waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isPositive();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static io.balsa.statemachine.session.TestClients.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -124,15 +125,15 @@ class SessionOverNetworkTest {
         CompletableFuture<String> thread = session.keyValues()
                 .putAsync("async", new byte[1])
                 .thenApply(revision -> Thread.currentThread().getName());
-        assertThat(thread.get(30, TimeUnit.SECONDS))
+        assertThat(thread.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .isIn(
                         "balsa-session-" + session.id() + "-callbacks",
                         Thread.currentThread().getName());
         assertThat(session.keyValues()
                         .getAsync("async", ReadConsistency.LINEARIZABLE)
-                        .get(30, TimeUnit.SECONDS))
+                        .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .isPresent();
-        assertThat(session.locks().showAsync("async").get(30, TimeUnit.SECONDS).isHeld())
+        assertThat(session.locks().showAsync("async").get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).isHeld())
                 .isFalse();
     }
 
@@ -153,10 +154,10 @@ class SessionOverNetworkTest {
         } while (blocked.isDone());
         CompletableFuture<SessionState> told = new CompletableFuture<>();
         session.addListener(told::complete);
-        assertThat(told.get(1, TimeUnit.MINUTES)).isEqualTo(SessionState.CONNECTED);
+        assertThat(told.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(SessionState.CONNECTED);
         assertThat(session.keyValues()
                         .getAsync("blocked", ReadConsistency.LINEARIZABLE)
-                        .get(1, TimeUnit.MINUTES))
+                        .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .isPresent();
         assertThat(blocked).isNotDone();
         end.countDown();

@@ -12,6 +12,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an application is told while the cluster refuses its user. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class SessionUsersTest {
     @RegisterExtension
     static final TestClients CLIENTS = new TestClients(1);
@@ -105,7 +106,7 @@ class SessionUsersTest {
                     .isInstanceOf(AccessDeniedException.class);
 
             door.password = "later right";
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> session.state() == SessionState.CONNECTED);
+            Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> session.state() == SessionState.CONNECTED);
             session.keyValues().put("key", "value");
         }
     }
@@ -120,7 +121,7 @@ class SessionUsersTest {
             assertThatThrownBy(() -> client.keyValues().get("key")).isInstanceOf(AccessDeniedException.class);
             assertThat(first).isNotDone();
             door.password = "later right";
-            assertThat(first).succeedsWithin(Duration.ofSeconds(60));
+            assertThat(first).succeedsWithin(TestTimeouts.DEFAULT);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.statemachine.session;
 import static io.balsa.statemachine.session.TestClients.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Far more calls than the window holds, in one session with real threads. */
 @Tag("slow")
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class SharedSessionTest {
     @RegisterExtension
     static final TestClients CLIENTS = new TestClients(1);

@@ -11,6 +11,7 @@ import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.proto.Command;
 import io.balsa.statemachine.proto.Error;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -173,7 +174,7 @@ class StateClientTest {
             try (StateClient client = StateClient.connect(
                     three.clientAddresses(),
                     SessionOptions.builder()
-                            .requestTimeout(Duration.ofSeconds(30))
+                            .requestTimeout(TestTimeouts.DEFAULT)
                             .build())) {
                 assertThat(client.keyValues().get("key", ReadConsistency.LOCAL))
                         .map(KeyValue::text)

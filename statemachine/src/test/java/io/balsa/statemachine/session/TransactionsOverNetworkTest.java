@@ -10,6 +10,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.FormatVersions;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +22,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transactions at a real cluster, some of whose answers are lost. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class TransactionsOverNetworkTest {
     @RegisterExtension
     static final TestClients CLIENTS = new TestClients(1);
 
     private static final SessionOptions PATIENT =
-            SessionOptions.builder().requestTimeout(Duration.ofMinutes(1)).build();
+            SessionOptions.builder().requestTimeout(TestTimeouts.DEFAULT).build();
 
     @Test
     void threadsThatCountLoseNothingAlthoughAnswersAreLost() throws Exception {

@@ -15,6 +15,7 @@ import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** The spans of clients and nodes in real clusters. */
 @SuppressWarnings("try") // A scope is only used by being open.
 class TracingTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final byte[] VALUE = {1};
 
     private final CollectedSpans spans = new CollectedSpans();

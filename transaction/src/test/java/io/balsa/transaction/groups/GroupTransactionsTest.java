@@ -19,6 +19,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.Participant;
 import io.balsa.statemachine.transaction.TransactionId;
+import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Transactions over two clusters with real nodes. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class GroupTransactionsTest {
     private static LocalCluster first;
     private static LocalCluster second;

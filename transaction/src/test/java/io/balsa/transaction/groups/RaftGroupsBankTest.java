@@ -12,6 +12,7 @@ import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Each of three processes has a member of three groups, and moves money between them. One after the other is closed in the middle of its transactions,
  * with the leaders that it has, and starts again.
  */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class RaftGroupsBankTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final List<String> GROUPS = List.of("eu", "us", "asia");
     private static final int FIRST_BALANCE = 100;
     private static final int TRANSFERS_BEFORE_THE_NEXT_END = 20;

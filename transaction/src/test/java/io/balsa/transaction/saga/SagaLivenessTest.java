@@ -12,6 +12,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.Transactions;
+import io.balsa.testrules.TestTimeouts;
 import io.balsa.transaction.proto.SagaRecord;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -35,9 +36,9 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** A saga reaches an end or a human, though steps hang and processes die. Backoffs and scans that must not be waited for take an hour. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class SagaLivenessTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = TestTimeouts.DEFAULT;
     private static final Duration HOUR = Duration.ofHours(1);
     private static final StepOptions QUICK =
             StepOptions.defaults().withTimeout(HOUR).withPauses(Duration.ofMillis(1), Duration.ofMillis(1));

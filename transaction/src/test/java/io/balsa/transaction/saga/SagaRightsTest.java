@@ -10,6 +10,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The rights that {@code docs/transactions.md} names are enough. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class SagaRightsTest {
     /** Checking a password takes seconds on a busy host. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     private static SessionOptions as(String user) {
         return SessionOptions.builder()

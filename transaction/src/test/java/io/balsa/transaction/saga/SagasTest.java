@@ -8,6 +8,7 @@ import io.balsa.statemachine.node.TestCluster;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestTimeouts;
 import io.balsa.transaction.proto.SagaRecord;
 import java.time.Duration;
 import java.util.List;
@@ -23,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Sagas in a real cluster. Each test has a definition of its own. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class SagasTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final StepOptions QUICK =
             StepOptions.defaults().withPauses(Duration.ofMillis(1), Duration.ofMillis(1));
 

@@ -3,6 +3,7 @@ package io.balsa.transaction.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.ClientMachine;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,6 @@ class WorkersTest {
         });
         workers.execute(() -> next.complete(null));
 
-        assertThat(next).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(next).succeedsWithin(TestTimeouts.DEFAULT);
     }
 }

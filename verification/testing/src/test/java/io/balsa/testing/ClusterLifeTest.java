@@ -6,6 +6,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +59,7 @@ class ClusterLifeTest {
         assertThat(MET.get("orders 1")).isSameAs(MET.get("orders 2")).isNotSameAs(MET.get("invoices"));
         assertThat(MET.get("one half")).isSameAs(MET.get("other half"));
         assertThat(MET.get("field 1")).isNotSameAs(MET.get("field 2"));
-        await("all threads to end").atMost(Duration.ofSeconds(30)).until(() -> before.containsAll(threads()));
+        await("all threads to end").atMost(TestTimeouts.DEFAULT).until(() -> before.containsAll(threads()));
     }
 
     @Test

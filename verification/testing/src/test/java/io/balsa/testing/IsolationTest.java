@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.NativeLock;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -28,7 +29,7 @@ class IsolationTest {
     void startsFromAHealthyCluster(Session session, DistributedLock locks, TestCluster cluster) {
         assertThat(session).isNotSameAs(ofClass);
         assertThat(ofClass.keyValues().get("seed")).isPresent();
-        cluster.nodes().forEach(node -> cluster.node(node).awaitReady(Duration.ofSeconds(30)));
+        cluster.nodes().forEach(node -> cluster.node(node).awaitReady(TestTimeouts.DEFAULT));
         assertThat(session.locks().list("")).isEmpty();
 
         locks.acquire("of the parameter", HOUR);

@@ -11,6 +11,7 @@ import io.balsa.lock.PartitionListener;
 import io.balsa.lock.PartitionLostException;
 import io.balsa.lock.Partitions;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class PartitionsTest {
 
     private static void until(Callable<Boolean> condition) {
         await().pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
+                .atMost(TestTimeouts.DEFAULT)
                 .until(condition);
     }
 

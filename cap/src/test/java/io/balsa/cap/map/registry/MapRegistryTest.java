@@ -12,6 +12,7 @@ import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.core.NodeId;
 import io.balsa.statemachine.session.ServiceInstance;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class MapRegistryTest {
     private static final NodeId NODE = NodeId.of("n1");
 
     @Test
-    @Timeout(60)
+    @Timeout(TestTimeouts.TEST_SECONDS)
     void theLimitsHoldForInstances() {
         try (EventualMaps maps = new EventualMaps(new MemoryNetwork().of(NODE), List.of(NODE), Compression.NONE)) {
             MapRegistry registry = new MapRegistry(

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.TestServers;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -24,7 +25,7 @@ import org.kiwiproject.consul.model.acl.ImmutableToken;
 
 /** A real Consul with one server on loopback. Its data are in a folder, and survive a restart. */
 public final class ConsulServer implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     /** For all clients of a test, which share one address. */
     private static final int MAX_CONNECTIONS = 10_000;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.backends.Loop;
 import io.balsa.backends.LoopThread;
 import io.balsa.backends.redis.RedisChannels.Subscription;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.codec.StringCodec;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Messages while a connection is being replaced. */
 @Tag("slow")
 class RedisChannelsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     /** One server, whose second connection opens when the test says so. */
     private record Moving(

@@ -2,6 +2,7 @@ package io.balsa.backends.redis;
 
 import io.balsa.backends.TestServers;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisURI;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.awaitility.Awaitility;
  */
 public final class RedisProcess implements AutoCloseable {
     private static final String SHELL = "\"$@\" & read -r unused; kill -KILL $!; wait";
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long PATIENCE_SECONDS = TestTimeouts.DEFAULT_SECONDS;
 
     private final Path program = TestServers.require("redis-server");
     private final Path directory;

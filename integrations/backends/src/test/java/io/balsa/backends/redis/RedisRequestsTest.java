@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.ManualLoop;
 import io.balsa.backends.TestServers;
+import io.balsa.testrules.TestTimeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Requests to a real server, with a manual clock. */
 @Tag("slow")
 class RedisRequestsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final RedisScript COUNT =
             new RedisScript(ScriptOutputType.INTEGER, "return redis.call('INCR', KEYS[1])");

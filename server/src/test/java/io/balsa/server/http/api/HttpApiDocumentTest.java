@@ -15,6 +15,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.server.support.Repository;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.testrules.TestTimeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code curl} lines of the manual, in their order, and compares the fields of the answers. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class HttpApiDocumentTest {
     private static final String PROMPT = "$ ";

@@ -8,6 +8,7 @@ import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.HttpApiClient.Answer;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.statemachine.session.Session;
+import io.balsa.testrules.TestTimeouts;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What needs other clients beside the HTTP API: watches, waiters and the console. Each test uses its own names. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class HttpApiTest {
     private static final String NASTY = "<img src=x onerror=alert(1)>\"&";
 

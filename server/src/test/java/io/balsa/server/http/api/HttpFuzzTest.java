@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.RawConnection;
 import io.balsa.testrules.TestSeeds;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random changes of good requests get an answer that is not a failure of the node, and the port goes on. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("case-85")
 class HttpFuzzTest {
     private static final int REQUESTS = 1_000;

@@ -10,6 +10,7 @@ import io.balsa.server.support.HttpApiClient.Answer;
 import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the HTTP port takes from a request, and what it refuses. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class HttpInputsTest {
     private static ServedNode node;
     private static HttpApiClient http;

@@ -12,6 +12,7 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may release a lock through the HTTP port, in a cluster with users. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 class HttpLockRightsTest {
     @AutoClose

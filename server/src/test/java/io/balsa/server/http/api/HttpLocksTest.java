@@ -9,13 +9,14 @@ import io.balsa.server.support.HttpApiClient.Answer;
 import io.balsa.server.support.JarProcess;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class HttpLocksTest {
     /** The cluster has one node, so nothing but the test adds entries. */
     @Test

@@ -12,6 +12,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -65,7 +66,7 @@ class HttpMemoryIT {
                 cluster.addresses(),
                 SessionOptions.builder()
                         .ttl(Duration.ofMinutes(1))
-                        .requestTimeout(Duration.ofMinutes(1))
+                        .requestTimeout(TestTimeouts.DEFAULT)
                         .build());
         http = HttpApiClient.of(cluster.httpAddress("n1"));
         lease = "/v1/lock?lease="

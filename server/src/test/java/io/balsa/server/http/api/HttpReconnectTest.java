@@ -9,6 +9,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.server.support.RawConnection;
 import io.balsa.statemachine.node.CoordinationNode;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An {@code EventSource} reconnects when a stream with status 200 ends, and gives up for good at any other status. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class HttpReconnectTest {
     private static final String EVENT_SOURCE = "Accept: text/event-stream\r\n";
     private static final String WATCH = "/v1/watch/keys?prefix=a";

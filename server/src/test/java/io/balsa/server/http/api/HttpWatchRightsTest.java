@@ -9,6 +9,7 @@ import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.balsa.statemachine.session.Users;
+import io.balsa.testrules.TestTimeouts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of a user who may read only what begins with {@code open/}. */
 // A read from a connection can't be interrupted.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = TestTimeouts.TEST_SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HttpWatchRightsTest {
     private static ServedNode node;
     private static StateClient application;

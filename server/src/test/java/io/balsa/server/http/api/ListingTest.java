@@ -22,6 +22,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestTimeouts;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lists with which watches begin are streamed in pages, and are the same as a list that is made whole. */
-@Timeout(180)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class ListingTest {
     private static CoordinationNode node;
     private static Monitoring port;

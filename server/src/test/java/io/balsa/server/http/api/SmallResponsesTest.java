@@ -12,6 +12,7 @@ import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.StateClient;
+import io.balsa.testrules.TestTimeouts;
 import java.lang.reflect.Proxy;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A request with a small response does not wait for the memory of the largest possible one. */
-@Timeout(120)
+@Timeout(TestTimeouts.TEST_SECONDS)
 class SmallResponsesTest {
     private static final String READ = "{\"then\":[{\"get\":\"k\"}]}";
 

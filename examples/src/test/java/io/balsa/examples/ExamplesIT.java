@@ -12,10 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./balsa example NAME} as a newcomer runs it, with processes of its own. */
+@Tag("processes")
 class ExamplesIT {
     private static final Path SHOP = Path.of("spring-boot/target/shop.jar").toAbsolutePath();
     private static final Path EXAMPLES = Path.of("target/examples.jar").toAbsolutePath();

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The calls of a session take effect in their order, while the processes of the servers are killed. */
+@Tag("processes")
 class CallOrderIT {
     private static final SessionOptions OPTIONS = SessionOptions.builder()
             .ttl(JarProcess.PATIENCE)

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes under load are killed with SIGKILL. All that they acknowledged is there afterwards. */
+@Tag("processes")
 class CrashIT {
     private static final int WRITERS = 4;
     private static final int WRITES_PER_PHASE = 200;

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code demo} to its end, and stops it with Ctrl-C. */
+@Tag("processes")
 class DemoIT {
     private static final int EXIT_CODE_OF_SIGINT = 130;
 

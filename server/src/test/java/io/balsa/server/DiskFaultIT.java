@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes whose syncs fail or hang in the system call, as on a failing disk. */
+@Tag("processes")
 class DiskFaultIT {
     /** The timeout of a write that can't be acknowledged. */
     private static final SessionOptions IMPATIENT = SessionOptions.builder()

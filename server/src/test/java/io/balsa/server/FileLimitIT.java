@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that has reached its limit of open files. */
+@Tag("processes")
 class FileLimitIT {
     @TempDir
     private Path directory;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process whose disk gets full. The disk is a small file system in memory. */
+@Tag("processes")
 class FullDiskIT {
     private static final int SMALL_MEGABYTES = 6;
     private static final int LARGE_MEGABYTES = 256;

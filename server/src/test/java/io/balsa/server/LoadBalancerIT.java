@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes with TLS and users behind HAProxy, in the configuration that is shipped. Nothing listens at the addresses that the nodes
  * advertise, so all clients stay behind the balancer.
  */
+@Tag("processes")
 class LoadBalancerIT {
     /** Longer than any pause of a busy machine. */
     private static final Duration TTL = Duration.ofMinutes(2);

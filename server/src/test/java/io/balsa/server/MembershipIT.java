@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes join a cluster of processes and leave it. All written data stays. */
+@Tag("processes")
 class MembershipIT {
     @TempDir
     private Path directory;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * with one order of writes. It does not keep an arbitrary subset of the unsynced sectors. One sync also commits the names of all
  * files, so a missing sync of a directory may stay unnoticed. The simulator and the tests of the storages look for such faults.
  */
+@Tag("processes")
 class PowerCutIT {
     @TempDir
     private Path directory;

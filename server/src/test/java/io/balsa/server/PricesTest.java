@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the replicated map of docs/library.md on three JVMs of this machine. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
+@Tag("processes")
 class PricesTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus: with the delivered alert rules beside three nodes, and with the targets of the service registry. */
+@Tag("processes")
 class PrometheusIT {
     @TempDir
     private Path directory;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code serve} as a process: its start, its end, and the errors that keep it from starting. */
+@Tag("processes")
 class ServeProcessIT {
     @TempDir
     private Path directory;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs README's example in three JVMs that start one after the other. */
 @Tag("slow")
+@Tag("processes")
 class ThreeMachinesTest {
     private static final int PORT = 7101;
 

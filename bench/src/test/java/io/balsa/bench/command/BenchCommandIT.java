@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A run from its first line to its report, of the shortest trials that there are. */
+@Tag("processes")
 class BenchCommandIT {
     private final StringWriter output = new StringWriter();
 

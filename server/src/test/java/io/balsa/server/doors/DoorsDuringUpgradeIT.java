@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The column of {@link DoorsInAllStatesTest} for a cluster of which one node has this version, and two a released one. */
 @Tag("case-93")
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("processes")
 class DoorsDuringUpgradeIT {
     private static DoorStory story;
 

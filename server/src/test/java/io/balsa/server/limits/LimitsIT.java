@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Takes three nodes with the smallest heap to each documented limit and past it: alone, and then to all limits together. No node may run out of
  * memory, the leader stays, and a bystander keeps its lock. {@code -Dlimits.only=PATTERN} chooses rows by their names.
  */
+@Tag("processes")
 class LimitsIT {
     private static final MemoryBudget SMALLEST = MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES);
     private static final Pattern CHOSEN = Pattern.compile(System.getProperty("limits.only", ""));

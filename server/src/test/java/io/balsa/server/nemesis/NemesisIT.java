@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * differs. {@code mvn verify -Pslow,nemesis} goes on for {@code -Dnemesis.minutes}, five unless set.
  */
 @Tag("random")
+@Tag("processes")
 class NemesisIT {
     private static final String SEED = "nemesis.seed";
     private static final String MINUTES = "nemesis.minutes";

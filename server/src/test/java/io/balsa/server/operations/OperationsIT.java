@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * whom they name. Each test begins with a cluster that works. Those that change its members come last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("processes")
 class OperationsIT extends GuidedCluster {
     private static final int LAST = Order.DEFAULT + 1;
 

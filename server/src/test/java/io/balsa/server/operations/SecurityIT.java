@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.server.support.Host;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Types the commands of {@code docs/security.md} on one cluster, from the first certificate to the way out for a lost password. */
+@Tag("processes")
 class SecurityIT extends GuidedCluster {
     private static final String PASSWORD_OF_ALICE = "a secret of alice\n";
     private static final String PASSWORD_OF_SHOP = "a secret of the shop\n";

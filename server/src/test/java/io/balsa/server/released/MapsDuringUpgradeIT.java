@@ -10,10 +10,12 @@ import io.balsa.server.support.ReleasedServer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Maps exist only in memory, and 8b0d93f3 did not count them as state. Each node is restarted as soon as the cluster is healthy. */
+@Tag("processes")
 class MapsDuringUpgradeIT {
     private static final int KEYS = 6_000;
     private static final int BATCH = 200;

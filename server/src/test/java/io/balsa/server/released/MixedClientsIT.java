@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that know one follower of another version. {@link RollingUpgradeIT} has this client with all addresses of released servers. */
+@Tag("processes")
 class MixedClientsIT {
     private static final String WITHOUT_FORWARDING = "8b0d93f3";
     private static final String LATEST_RELEASE = "66cdc909";

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * third one waits for this lock.
  */
 @Tag("case-93")
+@Tag("processes")
 class RollingUpgradeIT {
     private static final String FIRST_PREVIEW = "eef267a";
     private static final String LATEST_RELEASE = "66cdc909";

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * interleaving. {@code -Dsoak.speed=4} makes all clients four times as fast. The table grows in {@code target/soak-SEED.txt} during the
  * run.
  */
+@Tag("processes")
 class Soak {
     /** Never killed, so that a leak has the whole run to show. */
     private static final String SURVIVOR = "n1";

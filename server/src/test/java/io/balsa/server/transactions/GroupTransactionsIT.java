@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Money moves between accounts in three clusters, while clients and servers are killed with SIGKILL. The sum is right whenever anybody looks. */
+@Tag("processes")
 class GroupTransactionsIT {
     private static final int FIRST_BALANCE = 1000;
     private static final int CLIENTS = 2;

@@ -201,6 +201,7 @@ class ApplicationsIT {
     /** {@code ./balsa example spring-cloud}, which fails if a call fails before its kill. */
     @ParameterizedTest
     @CsvSource({"3.5.16, 2025.0.0", "4.2.0, 2026.0.0"})
+    @Tag("processes")
     void springCloud(String boot, String cloud, @TempDir Path temporary) throws Exception {
         plain().copyOf("examples/spring-cloud", Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"))
                 .runMaven("package", "-Dmaven.test.skip=true");

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
@@ -18,6 +19,8 @@ import org.junit.platform.launcher.TestPlan;
  *
  * <p>Surefire runs each class as a test plan of its own. A slot is a lock on one byte of a file, so a JVM that crashes releases its slot. Plans
  * without the configuration parameter {@value #SLOTS}, such as those of an IDE or those that a test runs itself, take none.
+ *
+ * <p>A class with the tag {@code processes} runs a cluster of JVMs, and takes two slots.
  */
 public final class TestSlots implements TestExecutionListener {
     static final String SLOTS = "balsa.test.slots";
@@ -49,7 +52,7 @@ public final class TestSlots implements TestExecutionListener {
         plan.getConfigurationParameters()
                 .get(SLOTS, setting -> count(setting, Runtime.getRuntime().availableProcessors()))
                 .ifPresent(slots -> {
-                    while (!tryAcquire(slots)) {
+                    while (!tryAcquire(needed(plan), slots)) {
                         LockSupport.parkNanos(POLL_NANOS);
                     }
                 });
@@ -68,17 +71,23 @@ public final class TestSlots implements TestExecutionListener {
         return Math.max(1, (int) (Double.parseDouble(setting.substring(0, setting.length() - 1)) * cpus));
     }
 
-    /** Takes one of so many slots, if one is free. */
-    boolean tryAcquire(int slots) {
+    static int needed(TestPlan plan) {
+        return plan.countTestIdentifiers(test -> test.getTags().contains(TestTag.create("processes"))) > 0 ? 2 : 1;
+    }
+
+    /** Takes all needed slots or none, since classes that each waited with a part of theirs could deadlock. */
+    boolean tryAcquire(int needed, int slots) {
         try {
             if (channel == null) {
                 channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             }
+            int missing = Math.min(needed, slots);
             for (int slot = 0; slot < slots; slot++) {
-                if (tryLock(slot)) {
+                if (tryLock(slot) && --missing == 0) {
                     return true;
                 }
             }
+            release();
             return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
 
 class TestSlotsTest {
     @ParameterizedTest
@@ -23,14 +27,42 @@ class TestSlotsTest {
         TestSlots second = new TestSlots(file);
         TestSlots third = new TestSlots(file);
         try {
-            assertThat(first.tryAcquire(2)).isTrue();
-            assertThat(second.tryAcquire(2)).isTrue();
-            assertThat(third.tryAcquire(2)).isFalse();
+            assertThat(first.tryAcquire(1, 2)).isTrue();
+            assertThat(second.tryAcquire(1, 2)).isTrue();
+            assertThat(third.tryAcquire(1, 2)).isFalse();
 
             second.release();
-            assertThat(third.tryAcquire(2)).isTrue();
+            assertThat(third.tryAcquire(1, 2)).isTrue();
         } finally {
             List.of(first, second, third).forEach(TestSlots::release);
         }
+    }
+
+    @Test
+    void aClusterTakesTwoSlotsOrNone(@TempDir Path directory) {
+        Path file = directory.resolve("slots");
+        TestSlots first = new TestSlots(file);
+        TestSlots second = new TestSlots(file);
+        TestSlots single = new TestSlots(file);
+        try {
+            assertThat(first.tryAcquire(needed(Cluster.class), 3)).isTrue();
+            assertThat(second.tryAcquire(needed(Cluster.class), 3)).isFalse();
+            assertThat(single.tryAcquire(needed(TestSlotsTest.class), 3)).isTrue();
+
+            first.release();
+            assertThat(second.tryAcquire(2, 1)).as("the only slot is enough").isTrue();
+        } finally {
+            List.of(first, second, single).forEach(TestSlots::release);
+        }
+    }
+
+    private static int needed(Class<?> tests) {
+        return TestSlots.needed(LauncherFactory.create().discover(LauncherDiscoveryRequestBuilder.request().selectors(DiscoverySelectors.selectClass(tests)).build()));
+    }
+
+    @Tag("processes")
+    static class Cluster {
+        @Test
+        void runs() {}
     }
 }

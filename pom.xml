@@ -155,8 +155,11 @@
     <!-- Which tests run, by tag. Those tagged slow and the integration tests (*IT) run with the profile slow. -->
     <balsa.test.groups/>
     <balsa.test.excluded.groups>slow</balsa.test.excluded.groups>
+    <balsa.it.groups/>
     <balsa.it.excluded.groups>nemesis</balsa.it.excluded.groups>
     <skipITs>true</skipITs>
+    <!-- The seed of random tests: empty for the fixed one, a number, or fresh. See TestSeeds, of the module test-rules. -->
+    <balsa.test.seed/>
   </properties>
 
   <dependencyManagement>
@@ -722,6 +725,9 @@
             <excludedGroups>${balsa.test.excluded.groups}</excludedGroups>
             <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true</argLine>
             <printSummary>${balsa.test.summary}</printSummary>
+            <systemPropertyVariables>
+              <balsa.test.seed>${balsa.test.seed}</balsa.test.seed>
+            </systemPropertyVariables>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
             </additionalClasspathElements>
@@ -739,9 +745,13 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${balsa.test.forks}</forkCount>
+            <groups>${balsa.it.groups}</groups>
             <excludedGroups>${balsa.it.excluded.groups}</excludedGroups>
             <argLine>${balsa.test.flags} ${balsa.test.compiler} -Xmx1g -Dchronicle.analytics.disable=true</argLine>
             <printSummary>${balsa.test.summary}</printSummary>
+            <systemPropertyVariables>
+              <balsa.test.seed>${balsa.test.seed}</balsa.test.seed>
+            </systemPropertyVariables>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
             </additionalClasspathElements>
@@ -973,6 +983,23 @@
       </properties>
     </profile>
     <profile>
+      <!-- With the profile slow: those of its tests that .ci/run runs for every change. -->
+      <id>ci</id>
+      <properties>
+        <balsa.test.excluded.groups>full</balsa.test.excluded.groups>
+        <balsa.it.excluded.groups>nemesis,full</balsa.it.excluded.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With the profile slow: the tests that the profile ci omits, and all random tests with a fresh seed. `.ci/run full` adds them. -->
+      <id>remainder</id>
+      <properties>
+        <balsa.test.groups>full,random</balsa.test.groups>
+        <balsa.it.groups>full,random</balsa.it.groups>
+        <balsa.test.seed>fresh</balsa.test.seed>
+      </properties>
+    </profile>
+    <profile>
       <!-- For `./balsa example spring-cloud`. Other builds do not wait for its three applications; ApplicationsIT builds a copy of them. -->
       <id>spring-cloud-example</id>
       <modules>
@@ -997,6 +1024,7 @@
       <id>nemesis</id>
       <properties>
         <balsa.it.excluded.groups/>
+        <balsa.test.seed>fresh</balsa.test.seed>
       </properties>
     </profile>
     <profile>

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The jar as documents tell to use it: by JMH's own options, without any flag of the JVM. */
+@Tag("full")
 class BenchmarksJarIT {
     private static final Path JAR = Path.of("target", "benchmarks.jar");
 

@@ -28,6 +28,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * business. Of the services that are compared only Balsa's own is measured: the others need not be installed.
  */
 @Tag("slow")
+@Tag("full")
 public class BenchmarksTest {
     /** What may not happen at all, and the share of a client that is served last. */
     private static final Set<String> MAY_BE_ZERO = Set.of("fullCollections", "leastShare");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class ContinuationLoopTest {
     private final ExecutorService service = Executors.newSingleThreadExecutor();
     private final AtomicInteger underWay = new AtomicInteger();

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class FullCollectionsTest {
     @Test
     void countsThoseThatGoThroughTheWholeHeap() {

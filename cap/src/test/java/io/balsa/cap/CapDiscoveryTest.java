@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("slow")
+@Tag("full")
 class CapDiscoveryTest {
     private static final NodeId NODE = NodeId.of("n1");
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Sessions at real nodes, one of which is cut off. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
+@Tag("full")
 class CapSessionTest {
     private static final Duration LONG = TestTimeouts.DEFAULT;
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each strategy, with each detection and each way to merge, under random cuts. */
 @Tag("slow")
+@Tag("full")
 class PartitionRandomTest {
     private static final int COMBINATIONS = 27;
     private static final int SEEDS_OF_EACH = Integer.getInteger("cap.partitions", 2);

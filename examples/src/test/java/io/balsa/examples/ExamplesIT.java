@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./balsa example NAME} as a newcomer runs it, with processes of its own. */
 @Tag("processes")
+@Tag("full")
 class ExamplesIT {
     private static final Path SHOP = Path.of("spring-boot/target/shop.jar").toAbsolutePath();
     private static final Path EXAMPLES = Path.of("target/examples.jar").toAbsolutePath();

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The data directory of a node stays within the bound that docs/operations.md states. */
+@Tag("full")
 class DiskUseIT {
     /** 2.5 B + 400 MiB of log, which also holds if the snapshot writer is slow, and two snapshots. */
     private static final long MAX_BYTES = (160 + 400 + 2L) << 20;

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher of an installation, with the jar and the Java of this build. */
+@Tag("full")
 class InstalledLauncherIT {
     /** Java would choose the Serial collector here. */
     private static final String SMALL_MACHINE = "-XX:ActiveProcessorCount=1 -XX:MaxRAM=1g";

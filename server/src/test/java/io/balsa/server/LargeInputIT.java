@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The processes have 256 MiB of heap, as on a host with 1 GiB. */
+@Tag("full")
 class LargeInputIT {
     @TempDir
     private Path directory;

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * advertise, so all clients stay behind the balancer.
  */
 @Tag("processes")
+@Tag("full")
 class LoadBalancerIT {
     /** Longer than any pause of a busy machine. */
     private static final Duration TTL = Duration.ofMinutes(2);

@@ -8,10 +8,12 @@ import io.balsa.server.support.JarProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands in a shell's pipeline. */
+@Tag("full")
 class PipesIT {
     @TempDir
     private Path directory;

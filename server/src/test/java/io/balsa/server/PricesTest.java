@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
 @Tag("processes")
+@Tag("full")
 class PricesTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus: with the delivered alert rules beside three nodes, and with the targets of the service registry. */
 @Tag("processes")
+@Tag("full")
 class PrometheusIT {
     @TempDir
     private Path directory;

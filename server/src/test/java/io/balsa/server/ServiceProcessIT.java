@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code service register} and {@code service watch} as processes. */
+@Tag("full")
 class ServiceProcessIT {
     @TempDir
     private static Path clusterDirectory;

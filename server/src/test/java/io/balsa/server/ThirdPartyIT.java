@@ -7,10 +7,12 @@ import io.balsa.server.support.Repository;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The build step that collects the licences of the jar's libraries. {@link BalsaJarIT} checks its result. */
+@Tag("full")
 class ThirdPartyIT {
     @Test
     void anUnknownLicenceOrAMissingNoticeFailsTheBuild(@TempDir Path directory) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link InstalledLauncherIT} has a run that succeeds. */
 @Tag("slow")
+@Tag("full")
 class TrainingRunTest {
     @TempDir
     private Path directory;

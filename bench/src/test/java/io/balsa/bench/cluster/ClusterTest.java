@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The servers of a benchmark, and what is done at them. */
 @Tag("slow")
+@Tag("full")
 class ClusterTest {
     @TempDir
     private Path directory;

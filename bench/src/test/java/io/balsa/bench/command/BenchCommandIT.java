@@ -19,6 +19,7 @@ import picocli.CommandLine;
 
 /** A run from its first line to its report, of the shortest trials that there are. */
 @Tag("processes")
+@Tag("full")
 class BenchCommandIT {
     private final StringWriter output = new StringWriter();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 @Tag("slow")
+@Tag("full")
 class BenchCommandTest {
     private final StringWriter errors = new StringWriter();
 

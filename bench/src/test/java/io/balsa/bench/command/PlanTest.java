@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class PlanTest {
     private final Plan usual = Plan.usual(Products.all(), name -> true);
 

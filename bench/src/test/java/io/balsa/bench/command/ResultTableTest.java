@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class ResultTableTest {
     private static final Cell CELL = new Cell(Durability.FSYNC, Network.TCP, 3, 256, 128);
 

@@ -18,6 +18,7 @@ import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 @Tag("slow")
+@Tag("full")
 class SuiteTest {
     private final Suite usual = Suite.usual(name -> true);
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What each peer must do to be measured. */
 @Tag("slow")
+@Tag("full")
 class PeersTest {
 
     private static final int COMMANDS = 1_000;

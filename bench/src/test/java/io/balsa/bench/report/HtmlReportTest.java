@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Element;
 
 @Tag("slow")
+@Tag("full")
 class HtmlReportTest {
     private static final Map<String, String> FACTS = Map.of("began", "23 November 2026");
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("full")
 class RoundRatioTest {
     /** After a failed round, the rounds of the two products can no longer be paired. */
     @ParameterizedTest

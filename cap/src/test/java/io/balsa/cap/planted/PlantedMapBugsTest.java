@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulations find these bugs, which are planted in the sources of this module. */
 @Tag("slow")
+@Tag("full")
 class PlantedMapBugsTest {
     private static final long MOST_SEEDS = 150;
 

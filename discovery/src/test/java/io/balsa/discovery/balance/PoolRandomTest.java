@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random lists, failures and times: whatever happens, a right instance is chosen if there is one. */
 @Tag("slow")
+@Tag("full")
 class PoolRandomTest {
     private static final int RUNS = 15;
     private static final int STEPS = 10;

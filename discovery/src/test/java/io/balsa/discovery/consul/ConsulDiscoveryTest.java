@@ -38,6 +38,7 @@ import org.kiwiproject.consul.model.health.ServiceHealth;
 
 /** The special behaviour of service discovery in Consul, with real agents. */
 @Tag("slow")
+@Tag("full")
 class ConsulDiscoveryTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Any metadata comes back from Consul, and stays within what Consul takes. */
 @Tag("slow")
+@Tag("full")
 class ConsulMetaTest {
     private static final int ROUNDS = 2_000;
     private static final String[] PARTS = {

@@ -18,6 +18,7 @@ import org.kiwiproject.consul.Consul;
 
 /** The registry over an agent that does not answer. */
 @Tag("slow")
+@Tag("full")
 class ConsulRegistryTest {
     /** The client belongs to the application, and goes on. */
     @Test

@@ -21,6 +21,7 @@ import org.kiwiproject.consul.Consul;
 
 /** Consul's rules for the indices of blocking queries, on an agent that answers as a test wants it to. */
 @Tag("slow")
+@Tag("full")
 class ConsulWatchTest {
     private static final int FAILURE = -1;
     private static final int NONE = -2;

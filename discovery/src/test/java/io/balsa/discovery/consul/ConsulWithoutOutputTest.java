@@ -19,6 +19,7 @@ import org.kiwiproject.consul.Consul;
 
 /** Agents whose {@code discard_check_output} keeps the reason of a critical check from the servers. */
 @Tag("slow")
+@Tag("full")
 class ConsulWithoutOutputTest {
     private static final String SERVICE = "orders";
 

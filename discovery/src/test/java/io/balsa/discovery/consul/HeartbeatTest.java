@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.kiwiproject.consul.model.agent.Registration.RegCheck;
 
 @Tag("slow")
+@Tag("full")
 class HeartbeatTest {
     private static final ServiceInstance INSTANCE = ServiceInstance.of("orders", "a/1", "10.0.0.1", 80);
     private static final Instant TIME = Instant.parse("2026-01-02T03:04:05.5Z");

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The special behaviour of a registry in Redis: lost data and outdated entries. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("full")
 class RedisDiscoveryTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final RedisDiscoveryOptions OPTIONS =

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A registry at several Redis servers. */
 @Tag("slow")
+@Tag("full")
 class RedisReplicationTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final RedisDiscoveryOptions OPTIONS =

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class RegistryKeysTest {
     private static String end(String beginning) {
         return RegistryKeys.range(beginning).getUpper().getValue();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Lists and messages reach a watch in any order. It reports one sequence of updates. */
 @Tag("slow")
+@Tag("full")
 class RegistryWatchTest {
     private static final String SERVICE = "orders";
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.cloud.zookeeper.discovery.ZookeeperInstance;
 
 @Tag("slow")
+@Tag("full")
 class CuratorFormatTest {
     private static final ServiceInstance PLAIN = ServiceInstance.of("orders", "o1", "10.0.0.7", 8080);
     private static final ServiceInstance FULL = PLAIN.withVersion("1.2")

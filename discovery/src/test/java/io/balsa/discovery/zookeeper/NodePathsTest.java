@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class NodePathsTest {
     private static final List<String> PIECES = List.of(
             "a", "/", ".", "%", "2", "F", "ü", "\u0001", "\u0085", "\ufff5", "\ue000", "\ud83d\ude00", " ", ":");

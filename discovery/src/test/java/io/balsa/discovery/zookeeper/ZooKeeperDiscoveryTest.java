@@ -66,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The special behaviour of service discovery in ZooKeeper: Curator's format, and the lifetime of nodes. */
 @Tag("slow")
+@Tag("full")
 class ZooKeeperDiscoveryTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT.multipliedBy(2);
     private static final ZooKeeperDiscoveryOptions OPTIONS =

@@ -35,6 +35,7 @@ import org.kiwiproject.consul.Consul;
 
 /** Locks when Consul answers late, wrongly or not at all. A stub simulates that. */
 @Tag("slow")
+@Tag("full")
 class ConsulBackendTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;

@@ -46,6 +46,7 @@ import org.kiwiproject.consul.model.kv.Value;
  * locks.
  */
 @Tag("slow")
+@Tag("full")
 class ConsulLockTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Acquisitions with a manual clock and fake answers. */
 @Tag("slow")
+@Tag("full")
 class RedisBackendTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration WAIT = Duration.ofSeconds(30);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A Redis server hands over to its replica, while clients know only the address of the first. */
 @Tag("slow")
+@Tag("full")
 class RedisFailoverTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration LONG = Duration.ofMinutes(5);

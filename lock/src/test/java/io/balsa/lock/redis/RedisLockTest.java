@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The special behaviour of locks at one Redis server, with a real one. */
 @Tag("slow")
+@Tag("full")
 class RedisLockTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration LONG = Duration.ofMinutes(1);

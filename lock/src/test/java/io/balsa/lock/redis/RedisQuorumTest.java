@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Locks at three independent servers, some of which fail. */
 @Tag("slow")
+@Tag("full")
 class RedisQuorumTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** When votes make a majority, and when a majority is no longer possible. */
 @Tag("slow")
+@Tag("full")
 class VotesTest {
     private final List<CompletableFuture<Boolean>> votes =
             Stream.generate(CompletableFuture<Boolean>::new).limit(4).toList();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class LockPathsTest {
     private final LockPaths paths = new LockPaths("shop", "/balsa/locks");
 

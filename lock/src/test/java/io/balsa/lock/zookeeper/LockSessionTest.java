@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** How long a session with a timeout of 8 s counts as alive. */
 @Tag("slow")
+@Tag("full")
 class LockSessionTest {
     private static final long TIMEOUT = FakeRequests.TIMEOUT_MILLIS;
 

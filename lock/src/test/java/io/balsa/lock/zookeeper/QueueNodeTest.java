@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 // Futures are looked at where they matter.
 @SuppressWarnings("FutureReturnValueIgnored")
 @Tag("slow")
+@Tag("full")
 class QueueNodeTest {
     private static final String CONTAINER = "/balsa/locks/orders";
     private static final long BACKOFF_MILLIS = 5_000;

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 // Background waits end with their client.
 @SuppressWarnings("FutureReturnValueIgnored")
 @Tag("slow")
+@Tag("full")
 class ZooKeeperLockTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT.multipliedBy(2);
     private static final Duration LONG = Duration.ofMinutes(2);

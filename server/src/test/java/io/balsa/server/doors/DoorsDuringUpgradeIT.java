@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("case-93")
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("processes")
+@Tag("full")
 class DoorsDuringUpgradeIT {
     private static DoorStory story;
 

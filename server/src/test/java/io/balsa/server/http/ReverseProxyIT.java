@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node behind nginx, in the configuration that is shipped. */
+@Tag("full")
 class ReverseProxyIT {
     private static final String NAME = "balsa.test";
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * memory, the leader stays, and a bystander keeps its lock. {@code -Dlimits.only=PATTERN} chooses rows by their names.
  */
 @Tag("processes")
+@Tag("full")
 class LimitsIT {
     private static final MemoryBudget SMALLEST = MemoryBudget.ofHeap(MemoryBudget.MIN_HEAP_BYTES);
     private static final Pattern CHOSEN = Pattern.compile(System.getProperty("limits.only", ""));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("processes")
+@Tag("full")
 class OperationsIT extends GuidedCluster {
     private static final int LAST = Order.DEFAULT + 1;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Maps exist only in memory, and 8b0d93f3 did not count them as state. Each node is restarted as soon as the cluster is healthy. */
 @Tag("processes")
+@Tag("full")
 class MapsDuringUpgradeIT {
     private static final int KEYS = 6_000;
     private static final int BATCH = 200;

@@ -46,6 +46,7 @@ class ApplicationsIT {
         "vertx, io.vertx, vertx-core, 4.5.21",
         "reactor-netty, io.projectreactor.netty, reactor-netty-http, 1.2.18"
     })
+    @Tag("full")
     void aLibraryThatBringsAnotherNetty(String name, String group, String artifact, String version) throws Exception {
         Application application = plain().with(Path.of(THREE_NODES), "balsa/program/ThreeNodes.java")
                 .with(Path.of("applications", name, "Library.java"), "Library.java");
@@ -55,6 +56,7 @@ class ApplicationsIT {
     }
 
     @Test
+    @Tag("full")
     void aModule() throws Exception {
         Application application = plain().with(Path.of(THREE_NODES), "balsa/program/ThreeNodes.java")
                 .with(Path.of("program", "module-info.java"), "module-info.java");
@@ -81,6 +83,7 @@ class ApplicationsIT {
     }
 
     @Test
+    @Tag("full")
     void aJarWithAllLibrariesInside() throws Exception {
         Application application = plain().with(Path.of(THREE_NODES), "balsa/program/ThreeNodes.java");
         application.build(
@@ -112,6 +115,7 @@ class ApplicationsIT {
 
     @ParameterizedTest
     @CsvSource({"3.5.16", "4.2.0"})
+    @Tag("full")
     void springBoot(String version) throws Exception {
         Application application = plain().with(Path.of("applications/boot/Shop.java"), "shop/Shop.java");
         application.build(
@@ -138,10 +142,19 @@ class ApplicationsIT {
         assertThat(ended.output()).contains(LOCKED).anyMatch(line -> line.contains(" INFO ") && line.contains("balsa"));
     }
 
+    @Test
+    void springBoot3WithEverything() throws Exception {
+        springWithEverything("3.5.16", "2025.0.0");
+    }
+
+    @Test
+    @Tag("full")
+    void springBoot4WithEverything() throws Exception {
+        springWithEverything("4.2.0", "2026.0.0");
+    }
+
     /** Security, JPA, Retry, Cache, Validation, Actuator and Spring Cloud together. One build serves the runs with and without AOT. */
-    @ParameterizedTest
-    @CsvSource({"3.5.16, 2025.0.0", "4.2.0, 2026.0.0"})
-    void springWithEverything(String boot, String cloud) throws Exception {
+    private void springWithEverything(String boot, String cloud) throws Exception {
         Application application = plain().copyOf(
                         "verification/compatibility/src/test/applications/everything",
                         Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"));
@@ -202,6 +215,7 @@ class ApplicationsIT {
     @ParameterizedTest
     @CsvSource({"3.5.16, 2025.0.0", "4.2.0, 2026.0.0"})
     @Tag("processes")
+    @Tag("full")
     void springCloud(String boot, String cloud, @TempDir Path temporary) throws Exception {
         plain().copyOf("examples/spring-cloud", Map.of(">3.5.16<", ">" + boot + "<", ">2025.0.0<", ">" + cloud + "<"))
                 .runMaven("package", "-Dmaven.test.skip=true");

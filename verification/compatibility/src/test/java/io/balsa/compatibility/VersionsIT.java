@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs three nodes and a lock in one process, with different versions of Java and of the libraries. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class VersionsIT {
     private static final int FIRST_TO_WARN_OF_UNSAFE = 24;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("full")
 class DecoderFuzzTest {
     private static final Path INPUTS = Path.of(System.getProperty("basedir", ""), "src", "test", "resources", "inputs");
 

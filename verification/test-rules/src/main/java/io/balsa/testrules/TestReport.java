@@ -72,6 +72,7 @@ public final class TestReport implements TestExecutionListener {
         if (isClass(test)) {
             executionStarted(test);
         }
+        tests++;
         skip(reason);
         if (isClass(test)) {
             print(lineOf(test));
@@ -93,8 +94,11 @@ public final class TestReport implements TestExecutionListener {
         } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
             skip(result.getThrowable().map(Throwable::getMessage).orElse(""));
         }
-        if (test.isTest()) {
+        // A set-up that fails or is skipped counts as one test, so that those that passed are the difference.
+        if (test.isTest() || result.getStatus() != TestExecutionResult.Status.SUCCESSFUL) {
             tests++;
+        }
+        if (test.isTest()) {
             running--;
             if (running == 0) {
                 output.forget();

@@ -42,7 +42,7 @@ class TestRulesTest {
                 .endsWith(" s, 1 skipped: there is no server\n")
                 .hasLineCount(1);
         assertThat(play(SkippedBeforeAll.class))
-                .startsWith(SkippedBeforeAll.class.getName() + ": 0 run, ")
+                .startsWith(SkippedBeforeAll.class.getName() + ": 1 run, ")
                 .endsWith(" s, 1 skipped: there is no server\n")
                 .hasLineCount(1);
     }

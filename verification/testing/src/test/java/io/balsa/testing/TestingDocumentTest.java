@@ -21,6 +21,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
 /** Does what {@code docs/testing.md} says, with the code that stands there. */
 @Tag("slow")
+@Tag("full")
 class TestingDocumentTest {
     private static final Path ROOT = Path.of("..", "..");
 

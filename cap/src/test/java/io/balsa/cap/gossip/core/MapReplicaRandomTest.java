@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Maps on up to five nodes, under random writes, cuts, lost messages, restarts and clocks. */
 @Tag("slow")
+@Tag("full")
 class MapReplicaRandomTest {
     private static final int SEEDS = Integer.getInteger("cap.seeds", 60);
 

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("full")
 class ServiceTableRandomTest {
     private static final int SEEDS = Integer.getInteger("cap.seeds", 200);
 

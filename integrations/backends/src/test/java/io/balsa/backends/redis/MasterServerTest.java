@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which server is the master after a failover there and back. */
 @Tag("slow")
+@Tag("full")
 class MasterServerTest {
     @Test
     void onlyOneThatRemembersItTriesTheOtherServerAfterItsReturn(@TempDir Path directory) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Messages while a connection is being replaced. */
 @Tag("slow")
+@Tag("full")
 class RedisChannelsTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests to a real server, with a manual clock. */
 @Tag("slow")
+@Tag("full")
 class RedisRequestsTest {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Browsing and editing keys in the console, in a browser. Each test uses its own folder. */
 @Tag("slow")
+@Tag("full")
 class ConsoleKeysTest {
     @TempDir
     private static Path directory;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a cluster with users and TLS, in a browser. Each test has its own port, since a browser keeps the password of one. */
 @Tag("slow")
+@Tag("full")
 class ConsoleOfUsersTest {
     @TempDir
     private static Path directory;

@@ -121,6 +121,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aPartitionGroupIsShownWithItsOwnersAndFailures() {
         try (Partitions outbox = Partitions.of(session, "outbox", 4).join(partition -> {
             partition.checkpoint(4711);
@@ -135,6 +136,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aSagaThatWaitsForAHumanIsShown() {
         Saga<String> saga = Saga.named("console")
                 .neverRetry(IllegalStateException.class)
@@ -159,6 +161,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aLockShowsItsFencingToken() {
         long token = session.locks()
                 .acquire(LockRequest.exclusive("token-lock", MINUTE))
@@ -170,6 +173,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void anInstanceShowsItsMetadataWeightAndWhyItsCheckFails() {
         long index = session.services()
                 .register(ServiceInstance.of("checked", "c1", "127.0.0.1", 1)
@@ -184,6 +188,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aChangeAppearsWithoutAReload() {
         browser.fill("#keys-prefix", "change/");
         browser.run("document.changed = 'still this page'");
@@ -198,12 +203,14 @@ class ConsoleTest {
 
     @Test
     @Tag("case-103")
+    @Tag("full")
     void hiddenCharactersOfNamesAreShown() {
         session.locks().acquire(LockRequest.exclusive("hidden a\nb\033[2J\u202ec\u2028\udb40\udc41", MINUTE));
         browser.awaitText("#locks tbody", text -> text.contains("hidden a\\nb\\u001b[2J\\u202ec\\u2028\\udb40\\udc41"));
     }
 
     @Test
+    @Tag("full")
     void textsOfUsersStayTexts() {
         String lock = "nasty " + NASTY;
         session.locks().acquire(LockRequest.exclusive(lock, MINUTE).showing(NASTY));
@@ -226,6 +233,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void theKeyboardReachesEverything() {
         LockGrant grant = session.locks()
                 .acquire(LockRequest.exclusive("keyboard-1", MINUTE))
@@ -272,6 +280,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aNarrowScreenNeedsNoHorizontalScrolling() {
         String name = "narrow-" + "x".repeat(400);
         session.locks().acquire(LockRequest.exclusive(name, MINUTE));
@@ -299,6 +308,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeWithoutALeaderSaysWhatIsMissingAndWhatToDo(@TempDir Path data) {
         // The election timeout is longer than the delays of a busy machine, so the leader stays.
         try (Monitoring port = HttpPorts.open(data, HttpApi.API);
@@ -332,6 +342,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void duringAMembershipChangeTheAdviceNamesBothMajorities() {
         assertThat(
                         (String)
@@ -344,6 +355,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void anEventSourceThatIsOpenedWhileTheNodeStartsGetsItsEvent(@TempDir Path data) {
         session.keyValues().put("reconnect", "arrived");
         try (Monitoring port = HttpPorts.open(data, HttpApi.API)) {
@@ -372,6 +384,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void partsOutOfViewSendNoRequests() {
         browser.resize(1280, 60);
         browser.visit(pageOf(monitoring));
@@ -388,6 +401,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aHiddenPageSendsNoRequests() {
         browser.run(
                 """
@@ -412,6 +426,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("full")
     void aClusterWithUsersShowsWhatTheUserMaySee() throws IOException {
         try (PortWithUsers port = new PortWithUsers()) {
             browser.visit("http://reader:secret@" + port.address() + "/");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the {@code curl} lines of the manual, in their order, and compares the fields of the answers. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
+@Tag("full")
 class HttpApiDocumentTest {
     private static final String PROMPT = "$ ";
 

@@ -36,12 +36,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many HTTP clients of large data at a node with a heap of 256 MiB. A bystander keeps its lock by renewals through the same port. */
 @Timeout(600)
+@Tag("full")
 class HttpMemoryIT {
     private static final int MIB = 1 << 20;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the scripts of a case find the bug for which they were written. */
 @Tag("slow")
+@Tag("full")
 class ScriptedBugsTest {
     static List<PlantedBug> bugs() throws IOException {
         return PlantedBugs.in("scripted.txt");

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * linearizable by construction.
  */
 @Tag("slow")
+@Tag("full")
 class CheckerRandomTest {
     private static final int SHORT_RUNS = 3_000;
     private static final int LONG_RUNS = 30;

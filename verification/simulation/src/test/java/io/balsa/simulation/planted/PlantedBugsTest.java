@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("planted")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@Tag("full")
 class PlantedBugsTest {
     private static final int MOST_SEEDS = 500;
     private static final int FEWEST_BUGS = 30;

@@ -157,6 +157,11 @@ record ExpectedState(Map<String, Object> json) {
         return (List<?>) json.get("formerPorts");
     }
 
+    /** Those of the data directories that programs open. */
+    List<?> formerGroupPorts() {
+        return (List<?>) json.getOrDefault("formerGroupPorts", List.of());
+    }
+
     @SuppressWarnings("unchecked")
     List<ExpectedState> prepared() {
         return ((List<Map<String, Object>>) json.getOrDefault("prepared", List.of()))

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("processes")
 class MixedClientsIT {
     private static final String WITHOUT_FORWARDING = "8b0d93f3";
-    private static final String LATEST_RELEASE = "66cdc909";
+    private static final String WITHOUT_ORDER_CHECK = "66cdc909";
 
     /** Pipelines more writes than the window of a session holds, and checks their order. */
     private static final Path BULK_LOAD = Repository.file(
@@ -74,6 +74,7 @@ class MixedClientsIT {
     }
 
     @Test
+    @Tag("full")
     void anOldFollowerCannotForwardAndANewOneForwardsToAnOldLeader() {
         ReleasedServer released = ReleasedServer.of(WITHOUT_FORWARDING);
         cluster.advertise("127.0.0.2");
@@ -99,6 +100,7 @@ class MixedClientsIT {
     }
 
     @Test
+    @Tag("full")
     void aNewClientListsTheServiceNamesOfAnOldServer() {
         ReleasedServer released = ReleasedServer.of(WITHOUT_FORWARDING);
         cluster = JarCluster.of(directory, 1);
@@ -119,8 +121,20 @@ class MixedClientsIT {
     }
 
     @Test
-    void aNewClientPipelinesWritesToOldServers() throws Exception {
-        ReleasedServer released = ReleasedServer.of(LATEST_RELEASE);
+    void aNewClientUsesServersOfTheLatestRelease() throws Exception {
+        aNewClientPipelinesWritesToOldServers(Release.LATEST);
+    }
+
+    @Test
+    void aClientOfTheLatestReleaseUsesNewServers() {
+        anOldClientFollowsTheHintOfANewFollower(Release.LATEST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = WITHOUT_ORDER_CHECK)
+    @Tag("full")
+    void aNewClientPipelinesWritesToOldServers(String commit) throws Exception {
+        ReleasedServer released = ReleasedServer.of(commit);
         cluster.ids().forEach(id -> cluster.downgrade(id, released));
         cluster.startAll();
         String follower = follower();
@@ -133,7 +147,8 @@ class MixedClientsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {WITHOUT_FORWARDING, LATEST_RELEASE})
+    @ValueSource(strings = {WITHOUT_FORWARDING, WITHOUT_ORDER_CHECK})
+    @Tag("full")
     void anOldClientFollowsTheHintOfANewFollower(String commit) {
         ReleasedServer released = ReleasedServer.of(commit);
         cluster.startAll();
@@ -143,7 +158,7 @@ class MixedClientsIT {
         assertThat(runReleased(released, address, "kv", "get", "city")).isEqualTo("Oslo\n");
         runReleased(released, address, "lock", "run", "job", "--", "true");
         assertThat(runReleased(released, address, "health", "--wait=2m")).contains("3 of 3 voters work");
-        if (commit.equals(LATEST_RELEASE)) {
+        if (!commit.equals(WITHOUT_FORWARDING)) {
             released.runSource(directory, BULK_LOAD, address).succeeded();
         }
     }

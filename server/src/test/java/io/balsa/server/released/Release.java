@@ -18,9 +18,13 @@ import java.util.stream.Stream;
  *   <li>{@code data.txt} or {@code data.tar.xz}: the data directories of a cluster; see {@link ReleasedData}.
  *   <li>{@code expected.json}: what is in this data; see {@link ExpectedState}.
  *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
+ *   <li>{@code memory.backup} and {@code disk.backup}, if the release has them: backups of an application's groups.
  * </ul>
  */
 record Release(Path directory) {
+    /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
+    static final String LATEST = "ff76745f";
+
     static List<Release> all() {
         try {
             return list(Path.of(Release.class.getResource("/released").toURI()))
@@ -33,6 +37,10 @@ record Release(Path directory) {
 
     static List<Release> withBackup() {
         return with("released.backup");
+    }
+
+    static List<Release> withGroupBackups() {
+        return with("memory.backup");
     }
 
     static List<Release> withExport() {

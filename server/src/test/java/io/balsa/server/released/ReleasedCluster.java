@@ -34,12 +34,23 @@ final class ReleasedCluster implements AutoCloseable {
      */
     static ReleasedCluster start(Release release, Path directory, List<?> formerPorts) throws IOException {
         ReleasedData.unpack(release, directory);
+        ReleasedCluster cluster = withoutNodes(formerPorts);
+        try {
+            cluster.startNodes(directory);
+            return cluster;
+        } catch (Throwable e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Only holds the former ports, for a program that opens the data itself. */
+    static ReleasedCluster withoutNodes(List<?> formerPorts) throws IOException {
         ReleasedCluster cluster = new ReleasedCluster();
         try {
             for (Object port : formerPorts) {
                 cluster.hold(((Number) port).intValue());
             }
-            cluster.startNodes(directory);
             return cluster;
         } catch (Throwable e) {
             cluster.close();

@@ -8,6 +8,7 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.server.support.Cli;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.StateClient;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +52,8 @@ class ReleasedDataTest {
             expected.assertLocksAreHeld(session);
             cluster.nodes().forEach(expected::assertTokensAt);
             assertUsersTransactionsAndSaga(release, cluster, session, List.of("commit", "undo"));
+            assertGeneration(cluster, false);
+            continuePartitions(release, cluster, false);
         }
     }
 
@@ -57,20 +61,15 @@ class ReleasedDataTest {
     @MethodSource("io.balsa.server.released.Release#withBackup")
     void aBackupRestoresEverythingButTheLocks(Release release) throws Exception {
         expected = ExpectedState.of(release);
-        Path data = directory.resolve("n1");
-        Path config = Files.writeString(
-                directory.resolve("balsa.yaml"),
-                "{node: {id: n1, data_directory: '" + data
-                        + "'}, cluster: {id: restored}, nodes: [{id: n1, address: 127.0.0.1, port: " + LocalPorts.free()
-                        + "}]}");
-        Cli.run("backup", "restore", release.file("released.backup").toString(), "--config", config.toString())
-                .succeeded();
+        Path data = restore(release, "released.backup");
         try (ReleasedCluster cluster = ReleasedCluster.ofOneNode("restored", data);
                 Session session = expected.connect(cluster.addresses(), ADMINISTRATOR)) {
             expected.assertKeys(session, false);
             expected.assertCounters(session);
             expected.assertLocksAreFree(session);
             assertUsersTransactionsAndSaga(release, cluster, session, List.of("undo", "commit"));
+            assertGeneration(cluster, true);
+            continuePartitions(release, cluster, true);
         }
     }
 
@@ -87,6 +86,73 @@ class ReleasedDataTest {
                             "--timeout=2m")
                     .succeeded();
             ExpectedState.of(release).assertKeys(session, true);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withGroupBackups")
+    void theBackupsOfGroupsRestoreTheirStates(Release release) throws Exception {
+        program(release, "RestoredWords")
+                .run(
+                        restore(release, "memory.backup").toString(),
+                        restore(release, "disk.backup").toString(),
+                        Integer.toString(LocalPorts.free()));
+    }
+
+    /** Returns the data directory of the node {@code n1} of the cluster {@code restored}. */
+    private Path restore(Release release, String backup) throws IOException {
+        Path data = directory.resolve("from-" + backup);
+        Path config = Files.writeString(
+                directory.resolve("balsa.yaml"),
+                "{node: {id: n1, data_directory: '" + data
+                        + "'}, cluster: {id: restored}, nodes: [{id: n1, address: 127.0.0.1, port: " + LocalPorts.free()
+                        + "}]}");
+        Cli.run("backup", "restore", release.file(backup).toString(), "--config", config.toString())
+                .succeeded();
+        return data;
+    }
+
+    private ReleasedProgram program(Release release, String name) throws IOException {
+        return ReleasedProgram.compile(
+                release.file("programs/" + name + ".java"), Files.createDirectory(directory.resolve(name)));
+    }
+
+    private void assertGeneration(ReleasedCluster cluster, boolean isRestored) {
+        String released = expected.string("generation");
+        if (released == null) {
+            return;
+        }
+        for (CoordinationNode node : cluster.nodes()) {
+            String found = Long.toUnsignedString(node.generation());
+            if (isRestored) {
+                assertThat(found).isNotIn("0", released);
+            } else {
+                assertThat(found).isEqualTo(released);
+            }
+        }
+    }
+
+    /** A restored cluster has the checkpoints, but no owners. */
+    @SuppressWarnings("unchecked")
+    private void continuePartitions(Release release, ReleasedCluster cluster, boolean isRestored) throws Exception {
+        Map<String, Object> groups = expected.part("partitions");
+        for (String name : groups.keySet()) {
+            var found = (List<Map<String, Object>>) run(cluster, "partition", "show", name, "--output=json")
+                    .json()
+                    .get("partitions");
+            assertThat(found)
+                    .as(name)
+                    .zipSatisfy((List<Map<String, Object>>) groups.get(name), (partition, released) -> {
+                        Map<String, Object> fields = new HashMap<>(released);
+                        if (isRestored) {
+                            fields.put("owner", null);
+                            fields.put("token", null);
+                        }
+                        assertThat(partition).containsAllEntriesOf(fields);
+                    });
+        }
+        if (!groups.isEmpty()) {
+            program(release, "StoredPartitions").run(cluster.addresses());
         }
     }
 
@@ -160,9 +226,7 @@ class ReleasedDataTest {
         assertThat(run(cluster, "saga", "show", name, "--output=json").json()).containsAllEntriesOf(saga);
         run(cluster, "saga", "retry", name).succeeded();
         List<String> login = expected.login(WRITER).orElseThrow();
-        ReleasedProgram.compile(
-                        release.file("programs/WaitingSaga.java"), Files.createDirectory(directory.resolve("classes")))
-                .run(cluster.addresses(), login.get(0), login.get(1));
+        program(release, "WaitingSaga").run(cluster.addresses(), login.get(0), login.get(1));
     }
 
     private Cli.Result run(ReleasedCluster cluster, String... command) throws IOException {

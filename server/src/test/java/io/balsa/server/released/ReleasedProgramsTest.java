@@ -26,20 +26,25 @@ class ReleasedProgramsTest {
 
     /** These take a copy of a released data directory, and a free port. */
     private static final Map<String, String> DATA_DIRECTORIES =
-            Map.of("StoredGroup", "group", "StoredGroups", "groups");
+            Map.of("StoredGroup", "group", "StoredGroups", "groups", "StoredWords", "", "StoredCatalog", "hosts");
 
-    /** The state machine of other programs. */
-    private static final String PRICES = "Prices.java";
+    /** These take three free ports instead of one. */
+    private static final Set<String> THREE_MEMBERS = Set.of("GroupClient", "StoredCatalog");
 
-    /** Needs the released data, so {@link ReleasedDataTest} runs it. */
-    private static final String WAITING_SAGA = "WaitingSaga.java";
+    /** Classes that other programs use. */
+    private static final Set<String> SHARED = Set.of("Prices.java", "Checks.java", "Words.java", "WordsFile.java");
+
+    /** These need the released cluster or a backup, so {@link ReleasedDataTest} runs them. */
+    private static final Set<String> OF_DATA_TEST =
+            Set.of("WaitingSaga.java", "StoredPartitions.java", "RestoredWords.java");
 
     @TempDir
     private Path classes;
 
     static Stream<Arguments> programs() {
         return Release.all().stream().flatMap(release -> release.programs().stream()
-                .filter(source -> !source.endsWith(WAITING_SAGA) && !source.endsWith(PRICES))
+                .filter(source ->
+                        Stream.concat(SHARED.stream(), OF_DATA_TEST.stream()).noneMatch(source::endsWith))
                 .map(source -> Arguments.of(release, source.getFileName().toString(), source)));
     }
 
@@ -51,11 +56,22 @@ class ReleasedProgramsTest {
             runBesideANode(program);
         } else if (DATA_DIRECTORIES.containsKey(program.name())) {
             ReleasedData.unpack(release, data);
-            program.run(
-                    data.resolve(DATA_DIRECTORIES.get(program.name())).toString(), Integer.toString(LocalPorts.free()));
+            ReleasedCluster formerPorts =
+                    ReleasedCluster.withoutNodes(ExpectedState.of(release).formerGroupPorts());
+            try (formerPorts) {
+                runWithPorts(
+                        program,
+                        data.resolve(DATA_DIRECTORIES.get(program.name())).toString());
+            }
         } else {
-            program.run(Integer.toString(LocalPorts.free()));
+            runWithPorts(program);
         }
+    }
+
+    private static void runWithPorts(ReleasedProgram program, String... first) throws Exception {
+        Stream<String> ports = Stream.generate(() -> Integer.toString(LocalPorts.free()))
+                .limit(THREE_MEMBERS.contains(program.name()) ? 3 : 1);
+        program.run(Stream.concat(Stream.of(first), ports).toArray(String[]::new));
     }
 
     private void runBesideANode(ReleasedProgram program) throws Exception {

@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("processes")
 class RollingUpgradeIT {
     private static final String FIRST_PREVIEW = "eef267a";
-    private static final String LATEST_RELEASE = "66cdc909";
 
     /** Longer than any pause of a busy machine, so the holder keeps the lock. */
     private static final Duration TTL = Duration.ofMinutes(2);
@@ -89,6 +88,7 @@ class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("full")
     void theLeaderIsUpdatedLast() throws Exception {
         startReleasedNodes(FIRST_PREVIEW);
         String leader = cluster.awaitLeader();
@@ -125,8 +125,14 @@ class RollingUpgradeIT {
                 .succeeded();
     }
 
+    @Test
+    void theLatestReleaseIsUpgraded() throws Exception {
+        theLeaderIsUpdatedFirstAndGoesBackOnce(Release.LATEST);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_PREVIEW, "8b0d93f3", LATEST_RELEASE})
+    @ValueSource(strings = {FIRST_PREVIEW, "8b0d93f3", "66cdc909"})
+    @Tag("full")
     void theLeaderIsUpdatedFirstAndGoesBackOnce(String commit) throws Exception {
         startReleasedNodes(commit);
         String leader = cluster.awaitLeader();

@@ -9,7 +9,6 @@ import io.balsa.cap.map.EventualMaps;
 import io.balsa.cap.map.ValueFormat;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.testrules.TestTimeouts;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -191,9 +191,13 @@ class RecipesTest {
                 LeaderElection second = LeaderElection.of(two, "primary", "10.0.0.2:80", TTL);
                 Registration observer = second.observe(told::add)) {
             assertThat(observer).isNotNull();
-            assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEmpty();
+            assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isEmpty();
             LockLease leadership = get(first.campaign());
-            assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow().candidate()).isEqualTo("10.0.0.1:80");
+            assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)
+                            .orElseThrow()
+                            .candidate())
+                    .isEqualTo("10.0.0.1:80");
             CompletableFuture<LockLease> next = second.campaign();
             await().atMost(WAIT).until(() -> first.candidates().equals(List.of("10.0.0.2:80")));
             assertThat(get(second.leaderAsync()).orElseThrow().token()).isEqualTo(leadership.token());

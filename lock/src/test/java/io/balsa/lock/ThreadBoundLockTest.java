@@ -20,7 +20,8 @@ class ThreadBoundLockTest {
     private final ThreadBoundLock lock = new ThreadBoundLock(locks, "orders", TTL);
 
     private static void inAnotherThread(Runnable action) throws Exception {
-        CompletableFuture.runAsync(action, task -> new Thread(task).start()).get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
+        CompletableFuture.runAsync(action, task -> new Thread(task).start())
+                .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

@@ -52,7 +52,8 @@ class LeaderListenersTest {
             }
             pool.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, 4, Optional.of(SELF))));
             pool.execute(() -> read.complete(null));
-            assertThat(leader.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).contains(SELF);
+            assertThat(leader.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .contains(SELF);
         } finally {
             read.complete(null);
             pool.shutdown();

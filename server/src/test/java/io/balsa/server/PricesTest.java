@@ -19,7 +19,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,8 +115,8 @@ class PricesTest {
                             "only",
                             ServiceConnectionLimits.DEFAULT,
                             threads)) {
-                        ClientResponse response =
-                                service.submit(new ClientRequest.Status()).get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
+                        ClientResponse response = service.submit(new ClientRequest.Status())
+                                .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
                         if (response instanceof ClientResponse.Status status
                                 && status.status().role() == Role.LEADER) {
                             leaders.add(id);

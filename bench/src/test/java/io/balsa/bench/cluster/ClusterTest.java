@@ -9,7 +9,6 @@ import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -283,7 +283,8 @@ class FileFenceTest {
                 return null;
             }));
             new Thread(work, "holder").start();
-            assertThat(begun.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(begun.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
 
         void end() throws Exception {

@@ -224,7 +224,8 @@ class JdbcFenceTest {
         try (Connection first = database.begin()) {
             fence.guard(first, RESOURCE, 5);
             new Thread(other, "second").start();
-            assertThat(inserting.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(inserting.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
             setContent(first, 5, "by the first");
             first.commit();
         }
@@ -344,7 +345,8 @@ class JdbcFenceTest {
             setContent(older, 5, "by the older");
             older.commit();
         }
-        assertThatCode(() -> other.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).doesNotThrowAnyException();
+        assertThatCode(() -> other.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                .doesNotThrowAnyException();
         assertThat(database.value(CONTENT)).isEqualTo("by the newer");
     }
 

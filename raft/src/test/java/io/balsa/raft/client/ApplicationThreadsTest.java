@@ -15,7 +15,8 @@ class ApplicationThreadsTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -37,7 +37,8 @@ class AnswerWindowTest {
                         client.submit(read).thenApply(response -> ((ClientResponse.Answer) response).answer().length));
             }
             for (CompletableFuture<Integer> answer : answers) {
-                assertThat(answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(MIB);
+                assertThat(answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                        .isEqualTo(MIB);
             }
         }
     }

@@ -62,7 +62,8 @@ class CertificateUsersTest {
             CompletableFuture<ClientResponse> answer = client.submit(new ClientRequest.Propose(new byte[] {7}));
             Doorkeeper.Visitor visitor = service.next();
             visitor.accept();
-            assertThat(answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ClientResponse.Applied.class);
+            assertThat(answer.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isInstanceOf(ClientResponse.Applied.class);
             return visitor.identity();
         }
     }

@@ -82,7 +82,8 @@ class FaultyLinkTest {
     void anIdleWatchMovesToANewConnection() throws InterruptedException {
         connect(NEVER, 1_000);
         var watch = client.watch(ReadConsistency.LOCAL, 0, new byte[1], NEVER, answer -> true);
-        assertThat(node.parked.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isNotNull();
+        assertThat(node.parked.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                .isNotNull();
         proxy.dropConnections();
         node.parked.take().answer().complete(new ClientResponse.Answer(7, new byte[0]));
         assertThat(watch.join().orElseThrow().appliedIndex()).isEqualTo(7);

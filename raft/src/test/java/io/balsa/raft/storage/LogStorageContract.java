@@ -400,7 +400,8 @@ public abstract class LogStorageContract {
         } finally {
             done.set(true);
             readers.shutdown();
-            assertThat(readers.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(readers.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 
@@ -426,7 +427,8 @@ public abstract class LogStorageContract {
         } finally {
             done.set(true);
             readers.shutdown();
-            assertThat(readers.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(readers.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 }

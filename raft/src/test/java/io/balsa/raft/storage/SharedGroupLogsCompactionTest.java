@@ -183,7 +183,8 @@ class SharedGroupLogsCompactionTest {
         } finally {
             done.set(true);
             threads.shutdown();
-            assertThat(threads.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(threads.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
         assertThat(SegmentFiles.list(directory).firstKey()).isGreaterThan(1);
         logs.close();

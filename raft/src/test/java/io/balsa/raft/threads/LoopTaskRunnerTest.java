@@ -73,7 +73,8 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
             // Waiting tasks still run, as on an event loop. Timers do not.
             executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             executor.shutdown();
-            assertThat(executor.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(executor.awaitTermination(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 

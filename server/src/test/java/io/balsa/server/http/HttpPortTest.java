@@ -224,7 +224,8 @@ class HttpPortTest {
                     both,
                     "PUT /p" + head + "100\r\n\r\n" + "x".repeat(100) + "PUT /waits" + head + "800\r\n\r\n"
                             + "x".repeat(800));
-            assertThat(secondArrived.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(secondArrived.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
             assertThat(requests.usedBytes()).isGreaterThanOrEqualTo(BodyAdmission.memoryOf(800));
             second.complete(Page.sentence(200, "done"));
             await().atMost(JarProcess.PATIENCE).until(() -> requests.usedBytes() == 0);
@@ -274,7 +275,8 @@ class HttpPortTest {
         try (HttpPort strict = open(pages, limits);
                 Socket socket = connect(strict)) {
             send(socket, "GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            assertThat(ended.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(ended.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 

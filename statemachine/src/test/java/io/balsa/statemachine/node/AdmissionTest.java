@@ -27,7 +27,6 @@ import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -143,12 +143,15 @@ class UsersOfClusterTest {
                             told.add(cause.getClass().getSimpleName());
                         }
                     });
-                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo("none");
+                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                            .isEqualTo("none");
                     application.keyValues().put("shop/a", "1");
-                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo("1");
+                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                            .isEqualTo("1");
                     users.revoke("shop", "reader");
                     application.keyValues().put("shop/a", "2");
-                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo("AccessDeniedException");
+                    assertThat(told.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                            .isEqualTo("AccessDeniedException");
                 }
             }
         }

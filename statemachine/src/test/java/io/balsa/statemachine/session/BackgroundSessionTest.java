@@ -87,9 +87,11 @@ class BackgroundSessionTest {
         session.locks().watch("watched", other).close();
         try (LockWatch watch = session.locks().watch("watched", listener)) {
             assertThat(watch).isNotNull();
-            assertThat(states.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(SessionState.LOST);
+            assertThat(states.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isEqualTo(SessionState.LOST);
             server.unreachable(false);
-            assertThat(told.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(told.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
         }
         assertThat(states.poll(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isEqualTo(SessionState.CONNECTED);
         assertThat(toldOther.getCount()).isEqualTo(1);

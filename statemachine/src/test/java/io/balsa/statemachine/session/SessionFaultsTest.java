@@ -195,7 +195,9 @@ class SessionFaultsTest {
         assertThat(session.remaining()).isZero();
         server.unreachable(false);
         assertThat(session.locks()
-                        .release(waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow().id()))
+                        .release(waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)
+                                .orElseThrow()
+                                .id()))
                 .as("the first holder ended with its session")
                 .isTrue();
         // Listeners have a thread of their own. If timers are late, the session is lost without being suspended first.
@@ -211,7 +213,8 @@ class SessionFaultsTest {
         awaitThat(() -> other.locks().show("rearm").waiters().size() == 1);
         server.loseAnswersToReads(2);
         other.locks().release(held.id());
-        LockGrant grant = waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow();
+        LockGrant grant =
+                waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).orElseThrow();
         assertThat(grant.token()).isGreaterThan(held.token());
     }
 
@@ -230,7 +233,8 @@ class SessionFaultsTest {
                 CompletableFuture.supplyAsync(() -> session.keyValues().put("window", "last"));
         server.silent(false);
         for (CompletableFuture<Long> command : sent) {
-            assertThat(command.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isPositive();
+            assertThat(command.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                    .isPositive();
         }
         assertThat(waiting.get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)).isPositive();
     }

@@ -133,7 +133,10 @@ class SessionOverNetworkTest {
                         .getAsync("async", ReadConsistency.LINEARIZABLE)
                         .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
                 .isPresent();
-        assertThat(session.locks().showAsync("async").get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS).isHeld())
+        assertThat(session.locks()
+                        .showAsync("async")
+                        .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS)
+                        .isHeld())
                 .isFalse();
     }
 

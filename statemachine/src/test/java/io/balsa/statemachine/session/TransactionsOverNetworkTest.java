@@ -11,7 +11,6 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.RaftService;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.testrules.TestTimeouts;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

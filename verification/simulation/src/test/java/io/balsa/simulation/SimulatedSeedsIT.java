@@ -41,7 +41,8 @@ class SimulatedSeedsIT {
     @ParameterizedTest
     @ValueSource(longs = {1_020, 1_113, 1_459, 1_857})
     void aVariedSeedThatOnceFailedPasses(long seed) {
-        assertThat(Simulator.run(seed, SimulationOptions.defaults().variedBy(seed)).violation())
+        assertThat(Simulator.run(seed, SimulationOptions.defaults().variedBy(seed))
+                        .violation())
                 .as(SeedSeries.replayCommand(seed, true))
                 .isEmpty();
     }
@@ -49,7 +50,8 @@ class SimulatedSeedsIT {
     @ParameterizedTest
     @ValueSource(longs = {7_100_060, 7_100_312})
     void aLongRunThatOnceFailedPasses(long seed) {
-        SimulationOptions options = SimulationOptions.builder().chaos(Duration.ofSeconds(100)).build();
+        SimulationOptions options =
+                SimulationOptions.builder().chaos(Duration.ofSeconds(100)).build();
         assertThat(Simulator.run(seed, options).violation()).isEmpty();
     }
 

@@ -29,7 +29,7 @@ class TestRulesTest {
                         "FAILED: " + OneFails.class.getName()
                                 + ", fails(), which had printed:\nset up\nof the failure\n",
                         "AssertionError: on purpose",
-"-Dbalsa.test.seed=" + TestSeeds.seed(),
+                        "-Dbalsa.test.seed=" + TestSeeds.seed(),
                         OneFails.class.getName() + ": 2 run, ",
                         " s, 1 FAILED\n")
                 .doesNotContain("of the success");
@@ -56,7 +56,8 @@ class TestRulesTest {
     void theSeedIsFixedUnlessAnotherIsAskedFor() {
         assertThat(TestSeeds.parse("")).isZero();
         assertThat(TestSeeds.parse("-7")).isEqualTo(-7);
-        assertThat(Stream.generate(() -> TestSeeds.parse("fresh")).limit(10).distinct()).hasSizeGreaterThan(1);
+        assertThat(Stream.generate(() -> TestSeeds.parse("fresh")).limit(10).distinct())
+                .hasSizeGreaterThan(1);
     }
 
     @Test

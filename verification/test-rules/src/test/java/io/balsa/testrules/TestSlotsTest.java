@@ -57,7 +57,10 @@ class TestSlotsTest {
     }
 
     private static int needed(Class<?> tests) {
-        return TestSlots.needed(LauncherFactory.create().discover(LauncherDiscoveryRequestBuilder.request().selectors(DiscoverySelectors.selectClass(tests)).build()));
+        return TestSlots.needed(LauncherFactory.create()
+                .discover(LauncherDiscoveryRequestBuilder.request()
+                        .selectors(DiscoverySelectors.selectClass(tests))
+                        .build()));
     }
 
     @Tag("processes")

@@ -40,9 +40,7 @@ class PartitionsTest {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10))
-                .atMost(TestTimeouts.DEFAULT)
-                .until(condition);
+        await().pollInterval(Duration.ofMillis(10)).atMost(TestTimeouts.DEFAULT).until(condition);
     }
 
     private static void awaitOwned(Partitions instance, int count) {

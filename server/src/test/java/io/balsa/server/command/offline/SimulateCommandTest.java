@@ -129,7 +129,8 @@ class SimulateCommandTest {
         try (DirectoryStream<Path> histories = Files.newDirectoryStream(series, "seed-7-*")) {
             histories.forEach(files::add);
         }
-        assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(replay.resolve(file.getFileName())).hasSameTextualContentAs(file));
+        assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(replay.resolve(file.getFileName()))
+                .hasSameTextualContentAs(file));
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.balsa.spring;
 
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -15,6 +18,7 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -50,7 +54,7 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         this.methods = methods;
         this.onFound = onFound;
         this.properties = properties;
-        this.innermost = new DefaultPointcutAdvisor(methods, new TransactionAdvice(methods));
+        this.innermost = new DefaultPointcutAdvisor(methods, new TransactionAdvice(methods, properties));
         this.advisor = new DefaultPointcutAdvisor(methods, interceptor);
         setBeforeExistingAdvisors(true);
         setProxyTargetClass(true);
@@ -101,6 +105,15 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
     }
 
     private void requireReachable(Class<?> type, Method method) {
+        // On a class, LeaderOnly leaves these callbacks to every instance.
+        if (hasAny(method, PostConstruct.class, PreDestroy.class)
+                && hasAny(method, BalsaLock.class, LeaderOnly.class)) {
+            throw new StartFailure(
+                    annotation + " can't have an effect at " + nameOf(type, method)
+                            + ", since Spring calls @PostConstruct and @PreDestroy methods without their proxy.",
+                    "Use an @EventListener for ApplicationReadyEvent, LeadershipGainedEvent or ContextClosedEvent. To run without the"
+                            + " annotation at that time, call the method from a separate callback.");
+        }
         int modifiers = method.getModifiers();
         Optional<String> obstacle = Modifier.isPrivate(modifiers)
                 ? Optional.of("it is private")
@@ -117,6 +130,10 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
                     "Spring overrides such methods in a subclass. Let it: the method must not be private, static or final, nor its class"
                             + " final (in Kotlin, add the plugin kotlin-spring, or the word open).");
         });
+    }
+
+    private static boolean hasAny(Method method, Class<? extends Annotation> one, Class<? extends Annotation> other) {
+        return AnnotatedElementUtils.hasAnnotation(method, one) || AnnotatedElementUtils.hasAnnotation(method, other);
     }
 
     static String nameOf(Class<?> type, Method method) {

@@ -112,6 +112,9 @@ final class LockInterceptor implements MethodInterceptor {
             if (lease.isPresent()) {
                 try (HeldLock lock = new HeldLock(lease.get(), running)) {
                     CurrentLock.keepForTransaction(lock);
+                    if (properties.refreshEntities()) {
+                        PersistenceContexts.lockAcquired(key, call.getArguments());
+                    }
                     return run(call, lock, work);
                 }
             }

@@ -16,9 +16,11 @@ final class TransactionAdvice implements MethodInterceptor {
             "org.springframework.jdbc.core.JdbcTemplate", TransactionAdvice.class.getClassLoader());
 
     private final GuardedMethods<? extends Guard> methods;
+    private final AdviceProperties properties;
 
-    TransactionAdvice(GuardedMethods<? extends Guard> methods) {
+    TransactionAdvice(GuardedMethods<? extends Guard> methods, AdviceProperties properties) {
         this.methods = methods;
+        this.properties = properties;
     }
 
     /**
@@ -59,6 +61,10 @@ final class TransactionAdvice implements MethodInterceptor {
                             method + " has a fence, but other advice has moved"
                                     + " it to a thread without its lock; raise balsa.advice.order above the order of that advice"));
             JdbcTransaction.guard(guard.fence().get(), own.lease(), method);
+            if (properties.refreshEntities()) {
+                // The fence may have waited for the commit of a previous holder.
+                PersistenceContexts.refresh(own.lease().key(), call.getArguments());
+            }
         }
         return call.proceed();
     }

@@ -31,9 +31,9 @@ class GuardPostProcessorTest {
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
                 "@BalsaLock",
                 methods,
-                new LockInterceptor(methods, () -> null, () -> null, new AdviceProperties(null, false)),
+                new LockInterceptor(methods, () -> null, () -> null, new AdviceProperties(null, false, true)),
                 guard -> {},
-                new AdviceProperties(null, false),
+                new AdviceProperties(null, false, true),
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         processor.postProcessAfterInitialization(bean, "bean");

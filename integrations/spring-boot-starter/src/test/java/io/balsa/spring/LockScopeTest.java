@@ -92,9 +92,9 @@ class LockScopeTest extends OneNodeTest {
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
                 "@BalsaLock",
                 methods,
-                new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false)),
+                new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false, true)),
                 guard -> {},
-                new AdviceProperties(null, false),
+                new AdviceProperties(null, false, true),
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");

@@ -76,7 +76,7 @@ class NonBlockingLockTest extends OneNodeTest {
     private static DistributedLock locks;
 
     private final LockedCalls calls = new LockedCalls(List.of(PASS_USER));
-    private final Work work = guarded(new Work(), new AdviceProperties(null, false));
+    private final Work work = guarded(new Work(), new AdviceProperties(null, false, true));
 
     /** Each method runs the code that the test gives it. */
     static class Work {
@@ -417,7 +417,7 @@ class NonBlockingLockTest extends OneNodeTest {
         Commits commits = new Commits();
         ProxyFactory proxies = new ProxyFactory(new Work());
         proxies.addAdvice(new TransactionInterceptor(commits, new MatchAlwaysTransactionAttributeSource()));
-        Work transactional = guarded((Work) proxies.getProxy(), new AdviceProperties(null, false));
+        Work transactional = guarded((Work) proxies.getProxy(), new AdviceProperties(null, false, true));
         assertThat(transactional.mono(() -> Mono.just("done")).block()).isEqualTo("done");
         assertThat(commits.underLock).hasValue(1);
 
@@ -459,7 +459,7 @@ class NonBlockingLockTest extends OneNodeTest {
 
     @Test
     void aSettingKeepsFuturesOnTheCallingThread() {
-        Work blocking = guarded(new Work(), new AdviceProperties(null, true));
+        Work blocking = guarded(new Work(), new AdviceProperties(null, true, true));
         assertThat(blocking.future(() -> CompletableFuture.completedFuture(Thread.currentThread())))
                 .succeedsWithin(PATIENCE)
                 .isSameAs(Thread.currentThread());
@@ -478,7 +478,7 @@ class NonBlockingLockTest extends OneNodeTest {
                 advisor.setOrder(other);
                 proxies.addAdvisor(advisor);
             }
-            guarded((Work) proxies.getProxy(), new AdviceProperties(order, false))
+            guarded((Work) proxies.getProxy(), new AdviceProperties(order, false, true))
                     .futureToken()
                     .join();
         }

@@ -72,7 +72,7 @@ class SuspendFunctionTest extends OneNodeTest {
             LockedCalls calls = new LockedCalls(List.of());
             ProxyFactory proxies = new ProxyFactory(new Shop());
             proxies.addAdvice(
-                    new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false)));
+                    new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false, true)));
             // In the place of Spring's call of the function as a Mono, which needs the metadata of Kotlin's compiler.
             proxies.addAdvice(
                     (MethodInterceptor) call -> ReactiveCurrentLock.lease().map(LockLease::key));

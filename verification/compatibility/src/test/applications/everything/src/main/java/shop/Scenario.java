@@ -14,9 +14,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.MDC;
 import org.springframework.aot.AotDetector;
@@ -60,6 +65,7 @@ public final class Scenario {
                     print("settings", each.getEnvironment().resolvePlaceholders("${shop.greeting}, ${shop.password}"));
                 }
                 discovery(node);
+                deposits(node);
                 aspects(node.getBean(Bank.class), client);
                 transactions(node, client.getBean(Bank.class));
             }
@@ -109,6 +115,45 @@ public final class Scenario {
                 HttpClient.newHttpClient()
                         .send(health, HttpResponse.BodyHandlers.discarding())
                         .statusCode());
+    }
+
+    /** With open-in-view, as by default. Throws if an update is lost. */
+    private static void deposits(ApplicationContext application) throws Exception {
+        JdbcTemplate sql = application.getBean(JdbcTemplate.class);
+        sql.update("INSERT INTO account VALUES (2, 0)");
+        sql.update("INSERT INTO ledger VALUES (1, 0, 0)");
+        try (LockLease held = application.getBean(DistributedLock.class).acquire("account", LONG, LONG)) {
+            post(application, "/deposits/guest", 1, 403);
+        }
+        post(application, "/deposits/alice", 200, 200);
+        expect("balance", 200, sql.queryForObject("SELECT balance FROM account WHERE id = 2", int.class));
+        post(application, "/bookings", 20, 200);
+        expect("total", 20, sql.queryForObject("SELECT amount FROM ledger", int.class));
+        expect("entries", 20, sql.queryForObject("SELECT COUNT(DISTINCT entries) FROM ledger_entries", int.class));
+    }
+
+    private static void post(ApplicationContext application, String path, int times, int status) throws Exception {
+        String server = application.getEnvironment().resolvePlaceholders("http://127.0.0.1:${local.server.port}");
+        HttpRequest request = HttpRequest.newBuilder(URI.create(server + path))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        HttpClient client = HttpClient.newHttpClient();
+        Callable<Integer> send = () ->
+                client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        ExecutorService threads = Executors.newFixedThreadPool(4);
+        try {
+            for (Future<Integer> response : threads.invokeAll(Collections.nCopies(times, send))) {
+                expect(path, status, response.get());
+            }
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    private static void expect(String name, int expected, int actual) {
+        if (actual != expected) {
+            throw new AssertionError(name + " is " + actual + " instead of " + expected);
+        }
     }
 
     private static void aspects(Bank bank, ApplicationContext follower) throws Exception {

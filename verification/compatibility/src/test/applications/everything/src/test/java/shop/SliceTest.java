@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.autoconfigure.web.servlet.WebMvcTest;
 
-@WebMvcTest
+@WebMvcTest(Greeting.class)
 class SliceTest {
     @Test
     void theDataDirectoryIsLeftAlone(@Autowired Greeting greeting) {

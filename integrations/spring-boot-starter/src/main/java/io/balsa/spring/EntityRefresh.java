@@ -1,0 +1,257 @@
+package io.balsa.spring;
+
+import jakarta.persistence.LockModeType;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
+import org.hibernate.Session;
+import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionEntry;
+import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.orm.ObjectOptimisticLockingFailureException;
+
+/**
+ * A three-way merge of one managed entity with its row. Each attribute has a <i>loaded</i> value, which is Hibernate's snapshot, a
+ * <i>current</i> one in the entity, and a <i>stored</i> one in the database. If the stored value differs from the loaded one, it replaces
+ * both. If the current one differs too, one of two updates would be lost, so the call fails. All else stays untouched.
+ */
+final class EntityRefresh {
+    private final SessionImplementor session;
+    private final PersistenceContext context;
+    private final AttributeValues values;
+    private final Object entity;
+    private final EntityEntry entry;
+    private final EntityPersister persister;
+    private final String lock;
+    private final Object[] currentState;
+    private final Object[] loadedState;
+    private final boolean isDirty;
+
+    /** The entities of a session that have a row and a state. Maps, such as the audit rows of Envers, are left out. */
+    static List<EntityRefresh> all(SessionImplementor session, String lock) {
+        return Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                .filter(managed -> managed.getValue().isExistsInDatabase()
+                        && !managed.getValue().getStatus().isDeletedOrGone())
+                .map(Map.Entry::getKey)
+                .filter(entity -> Hibernate.isInitialized(entity) && !(entity instanceof Map))
+                .map(entity -> new EntityRefresh(session, entity, lock))
+                .toList();
+    }
+
+    private EntityRefresh(SessionImplementor session, Object entity, String lock) {
+        this.session = session;
+        this.context = session.getPersistenceContextInternal();
+        this.values = new AttributeValues(session);
+        this.entity = entity;
+        this.entry = context.getEntry(entity);
+        this.persister = entry.getPersister();
+        this.lock = lock;
+        this.currentState = persister.getValues(entity);
+        this.loadedState = snapshot(entry, entity);
+        this.isDirty = IntStream.range(0, currentState.length)
+                .anyMatch(i -> !values.areEqual(persister.getPropertyTypes()[i], loadedState[i], currentState[i])
+                        || (currentState[i] instanceof PersistentCollection<?> collection && collection.isDirty()));
+    }
+
+    /** A read-only entity has no snapshot. */
+    private Object[] snapshot(EntityEntry of, Object instance) {
+        return of.getLoadedState() == null ? persister.getValues(instance) : of.getLoadedState();
+    }
+
+    boolean isDirty() {
+        return isDirty;
+    }
+
+    /** Whether the current transaction has written the whole row, which no other one can have changed since. */
+    boolean isWritten() {
+        return entry.getLockMode() == LockMode.WRITE
+                && !AnnotatedElementUtils.hasAnnotation(type(), DynamicUpdate.class);
+    }
+
+    boolean isLocked() {
+        return entry.getLockMode().greaterThan(LockMode.READ);
+    }
+
+    Class<?> type() {
+        return persister.getMappedClass();
+    }
+
+    Object id() {
+        return entry.getId();
+    }
+
+    /** A query, since {@code find} would join and lock eager associations too. Hibernate itself rejects the update of a deleted row. */
+    void copyFromLockedRow(Session reader) {
+        reader.createSelectionQuery("from " + entry.getEntityName() + " e where e = :entity", Object.class)
+                .setParameter("entity", entity)
+                .setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                .getResultList()
+                .forEach(row -> copyFrom(Hibernate.unproxy(row), (SessionImplementor) reader));
+    }
+
+    /** @param row the same entity, as the other session has just read it */
+    void copyFrom(Object row, SessionImplementor reader) {
+        String[] names = persister.getPropertyNames();
+        EntityEntry stored = reader.getPersistenceContextInternal().getEntry(row);
+        boolean hasNewVersion = persister.isVersioned()
+                && !values.areEqual(persister.getVersionType(), entry.getVersion(), stored.getVersion());
+        if (hasNewVersion && isDirty) {
+            throw conflict("version");
+        }
+        Object[] storedState = snapshot(stored, row);
+        boolean isChanged = false;
+        for (int i = 0; i < names.length; i++) {
+            if (storedState[i] == LazyPropertyInitializer.UNFETCHED_PROPERTY
+                    && AttributeValues.isKnown(loadedState[i])) {
+                storedState[i] = ((LazyPropertyInitializer) persister).initializeLazyProperty(names[i], row, reader);
+            }
+            if (merge(names[i], persister.getPropertyTypes()[i], i, loadedState, currentState, storedState[i])) {
+                persister.setValue(entity, i, currentState[i]);
+                isChanged = true;
+            }
+        }
+        if (hasNewVersion) {
+            LockMode mode = entry.getLockMode();
+            entry.postUpdate(entity, entry.getLoadedState(), stored.getVersion());
+            entry.setLockMode(mode);
+        }
+        // Such callbacks expect the stored state.
+        if (isChanged && !isDirty) {
+            session.getFactory().getEventEngine().getCallbackRegistry().postLoad(entity);
+        }
+    }
+
+    /** @return whether it has replaced the attribute at the index, in both arrays */
+    private boolean merge(String name, Type type, int i, Object[] loaded, Object[] current, Object stored) {
+        if (!AttributeValues.isKnown(loaded[i]) || !AttributeValues.isKnown(stored)) {
+            return false;
+        }
+        if (type instanceof CollectionType collection) {
+            return mergeCollection(name, collection, i, loaded, current, stored);
+        }
+        if (values.areEqual(type, loaded[i], stored) || (type.isEntityType() && awaitsInsert(loaded[i]))) {
+            return false;
+        }
+        if (AttributeValues.areEmbeddables(type, loaded[i], stored)
+                && AttributeValues.areEmbeddables(type, current[i], stored)) {
+            return mergeEmbeddable(name, (CompositeType) type, i, loaded, current, stored);
+        }
+        if (!values.areEqual(type, loaded[i], current[i])) {
+            // Two equal numbers may be two increments.
+            boolean isSameChange = !(stored instanceof Number) && values.areEqual(type, current[i], stored);
+            if (isSameChange || isWritten() || AttributeValues.mayBeStoredAs(loaded[i], stored)) {
+                return false;
+            }
+            throw conflict(name);
+        }
+        // An association must refer to an entity of this session.
+        current[i] = stored != null && (type.isAssociationType() || type.isComponentType())
+                ? type.replace(stored, null, session, entity, new IdentityHashMap<>())
+                : stored;
+        loaded[i] = type.deepCopy(current[i], session.getFactory());
+        return true;
+    }
+
+    private boolean awaitsInsert(Object associated) {
+        EntityEntry other = associated == null ? null : context.getEntry(associated);
+        return other != null && !other.isExistsInDatabase();
+    }
+
+    private boolean mergeEmbeddable(
+            String name, CompositeType type, int i, Object[] loaded, Object[] current, Object stored) {
+        Object[] loadedValues = type.getPropertyValues(loaded[i], session);
+        Object[] currentValues = type.getPropertyValues(current[i], session);
+        Object[] storedValues = type.getPropertyValues(stored, session);
+        boolean isChanged = false;
+        for (int j = 0; j < type.getSubtypes().length; j++) {
+            isChanged |= merge(name, type.getSubtypes()[j], j, loadedValues, currentValues, storedValues[j]);
+        }
+        if (isChanged) {
+            // Copies, since entities may share an instance.
+            loaded[i] =
+                    type.replacePropertyValues(type.deepCopy(loaded[i], session.getFactory()), loadedValues, session);
+            current[i] =
+                    type.replacePropertyValues(type.deepCopy(current[i], session.getFactory()), currentValues, session);
+        }
+        return isChanged;
+    }
+
+    private boolean mergeCollection(
+            String name, CollectionType type, int i, Object[] loaded, Object[] current, Object stored) {
+        PersistentCollection<?> old =
+                loaded[i] instanceof PersistentCollection<?> wrapper ? wrapper : context.getCollectionHolder(loaded[i]);
+        CollectionEntry known = old == null ? null : context.getCollectionEntry(old);
+        if (known == null || known.getLoadedPersister() == null || !old.wasInitialized()) {
+            // It is not inserted yet, or will be read under the lock.
+            return false;
+        }
+        var mapping = known.getLoadedPersister();
+        var before = values.countElements(mapping, known.getSnapshot() == null ? loaded[i] : known.getSnapshot());
+        var ours = values.countElements(mapping, current[i]);
+        var theirs = values.countElements(mapping, stored);
+        // The caller's own change may be stored already, as the row of a child.
+        if (Stream.concat(before.keySet().stream(), theirs.keySet().stream())
+                .allMatch(element -> Objects.equals(theirs.get(element), before.get(element))
+                        || (mapping.isInverse() && Objects.equals(theirs.get(element), ours.get(element))))) {
+            return false;
+        }
+        if (!ours.equals(before)) {
+            throw conflict(name);
+        }
+        // A new collection, since the caller may be iterating over the old one.
+        old.unsetSession(session);
+        context.removeCollectionEntry(old);
+        context.removeCollectionByKey(new CollectionKey(mapping, known.getLoadedKey()));
+        current[i] = type.getCollection(known.getLoadedKey(), session, entity, false);
+        loaded[i] = current[i];
+        Hibernate.initialize(current[i]);
+        return true;
+    }
+
+    /** For a deleted row. Once detached, changes of the entity would be ignored, and saving it would insert it again. */
+    void requireUnused(List<Object> arguments) {
+        if (isDirty || arguments.stream().anyMatch(argument -> argument == entity)) {
+            throw stale("its row was deleted meanwhile");
+        }
+    }
+
+    void detach() {
+        session.detach(entity);
+    }
+
+    /** Detaching cascades, also to a child that has moved to another parent. */
+    void requireManaged() {
+        if (context.getEntry(entity) == null) {
+            throw stale("the row of its parent was deleted meanwhile");
+        }
+    }
+
+    private RuntimeException conflict(String attribute) {
+        return stale("the caller's pending change conflicts with a newer '" + attribute + "' in the database");
+    }
+
+    private RuntimeException stale(String cause) {
+        return new ObjectOptimisticLockingFailureException(
+                entry.getEntityName(),
+                id(),
+                entry.getEntityName() + " with id " + id() + " was read before lock '" + lock + "' was acquired, and "
+                        + cause
+                        + "; pass its id, and read and change the entity inside the locked method, in a transaction that begins there",
+                null);
+    }
+}

@@ -78,6 +78,12 @@ class AnnotationConfiguration {
     }
 
     @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static WorkerAdvice balsaWorkerAdvice(ConfigurableBeanFactory beans) {
+        return new WorkerAdvice(beans);
+    }
+
+    @Bean
     PartitionedMethods balsaPartitionedMethods(Session session, ConfigurableListableBeanFactory beans) {
         return new PartitionedMethods(session, beans);
     }

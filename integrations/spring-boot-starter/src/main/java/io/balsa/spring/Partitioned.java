@@ -11,6 +11,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Runs a method of a singleton bean for each partition that this instance owns, as a {@link io.balsa.lock.PartitionWorker}. The method takes a
  * {@link io.balsa.lock.Partition}, returns nothing, and works while the partition is owned.
  *
+ * <p>A checkpoint within a writable transaction of Spring is stored after the commit, and dropped by a rollback; {@code checkpointAsync} then
+ * completes at once. {@code @Async} and {@code @Cacheable} do not apply to the method.
+ *
  * <p>The instance joins and leaves the group in the same lifecycle phase as the elections of {@link LeaderOnly}. All attributes may have placeholders.
  */
 @Documented

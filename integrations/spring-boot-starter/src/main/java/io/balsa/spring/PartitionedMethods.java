@@ -34,6 +34,8 @@ import org.springframework.util.ReflectionUtils;
 public final class PartitionedMethods implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
     private record Group(Partitions.Builder builder, PartitionWorker worker) {}
 
+    private static final Set<String> WEB_SCOPES = Set.of("request", "session", "websocket");
+
     private final Session session;
     private final ConfigurableListableBeanFactory beans;
     private final Map<String, Partitions> joined = new ConcurrentHashMap<>();
@@ -73,7 +75,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
         }
     }
 
-    private static Map<Method, Partitioned> annotatedIn(Class<?> type) {
+    static Map<Method, Partitioned> annotatedIn(Class<?> type) {
         try {
             return MethodIntrospector.selectMethods(
                     ClassUtils.getUserClass(type), (MethodIntrospector.MetadataLookup<Partitioned>)
@@ -92,6 +94,13 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
                             && !Modifier.isStatic(method.getModifiers()),
                     "the method must take a Partition, return void, and not be static");
             require(beans.isSingleton(bean), "its bean is not a singleton");
+            String target = ScopedProxyUtils.getTargetBeanName(bean);
+            String scope = beans.containsBeanDefinition(target)
+                    ? beans.getMergedBeanDefinition(target).getScope()
+                    : "";
+            require(
+                    !WEB_SCOPES.contains(scope),
+                    "its bean has the scope '" + scope + "', which a worker's thread is never in");
             String name = resolve(annotation.name());
             require(!groups.containsKey(name), "another method has the group '" + name + "'");
             String count = resolve(annotation.count());
@@ -129,9 +138,10 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
         return DurationStyle.detectAndParse(resolve(text));
     }
 
-    private static void invoke(Method method, Object bean, Partition partition) throws Exception {
+    private void invoke(Method method, Object bean, Partition partition) throws Exception {
         try {
-            method.invoke(bean, partition);
+            method.invoke(
+                    bean, CurrentLock.HAS_TRANSACTIONS ? new TransactionalPartition(partition, session) : partition);
         } catch (InvocationTargetException e) {
             ReflectionUtils.rethrowException(e.getCause());
         }

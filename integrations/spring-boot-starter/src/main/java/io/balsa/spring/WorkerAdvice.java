@@ -1,0 +1,138 @@
+package io.balsa.spring;
+
+import jakarta.annotation.security.PermitAll;
+import jakarta.annotation.security.RolesAllowed;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.aopalliance.aop.Advice;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.ComposablePointcut;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcher;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.security.access.annotation.Secured;
+import org.springframework.security.access.prepost.PreAuthorize;
+import org.springframework.security.authorization.method.AuthorizationInterceptorsOrder;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextHolderStrategy;
+
+/**
+ * Makes sure that a call of a {@link Partitioned} method does the work before it returns. It looks at the proxy's advice, since an
+ * annotation that is not enabled does no harm. It has no order, and so runs after the post-processors that add advice.
+ */
+final class WorkerAdvice implements BeanPostProcessor {
+    private final BeanFactory beans;
+
+    WorkerAdvice(BeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof Advised proxy) {
+            Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+            PartitionedMethods.annotatedIn(type).keySet().forEach(worker -> adapt(proxy, type, worker));
+        }
+        return bean;
+    }
+
+    private void adapt(Advised proxy, Class<?> type, Method worker) {
+        boolean mayHaveUser = false;
+        for (Advisor advisor : proxy.getAdvisors()) {
+            if (!(advisor instanceof PointcutAdvisor other)
+                    || !other.getPointcut().getMethodMatcher().matches(worker, type)) {
+                continue;
+            }
+            Advice advice = other.getAdvice();
+            if (advice instanceof AsyncExecutionInterceptor || cachesResult(advice, type, worker)) {
+                // A worker has its own thread already, and no result.
+                proxy.replaceAdvisor(other, except(other, worker));
+            } else if (advice instanceof LeaderInterceptor) {
+                throw rejected(
+                        type,
+                        worker,
+                        "with @LeaderOnly, the other instances would own partitions and never work on them",
+                        "Remove @LeaderOnly, or move the method to a class without it. A partition has one owner already.");
+            } else if (!AdviceProperties.isSecurity(other)) {
+                // The application's own aspect may log in.
+                mayHaveUser |= !(advice instanceof ExposeInvocationInterceptor);
+            } else if (!mayHaveUser && Security.deniesWorker(beans, other, type, worker)) {
+                throw rejected(
+                        type,
+                        worker,
+                        "Spring Security requires a user, and a worker's thread has none",
+                        "Permit all callers at this method, as with @PreAuthorize(\"permitAll()\"), or move it to another class.");
+            }
+        }
+    }
+
+    private static boolean cachesResult(Advice advice, Class<?> type, Method worker) {
+        Collection<CacheOperation> operations = advice instanceof CacheInterceptor caching
+                ? caching.getCacheOperationSource().getCacheOperations(worker, type)
+                : null;
+        return operations != null && operations.stream().anyMatch(CacheableOperation.class::isInstance);
+    }
+
+    private static Advisor except(PointcutAdvisor advisor, Method worker) {
+        StaticMethodMatcher others = new StaticMethodMatcher() {
+            @Override
+            public boolean matches(Method method, Class<?> type) {
+                return !AopUtils.getMostSpecificMethod(method, type).equals(worker);
+            }
+        };
+        return new DefaultPointcutAdvisor(
+                new ComposablePointcut(advisor.getPointcut()).intersection(others), advisor.getAdvice());
+    }
+
+    private static StartFailure rejected(Class<?> type, Method worker, String problem, String action) {
+        return new StartFailure(
+                "@Partitioned at " + GuardPostProcessor.nameOf(type, worker) + " is wrong: " + problem + ".", action);
+    }
+
+    /** Loaded only if the application has Spring Security. */
+    private static final class Security {
+        private static final Pattern NEEDS_USER =
+                Pattern.compile("\\s*(has(Any)?(Role|Authority)|is(Fully)?Authenticated|authentication|principal)\\b");
+
+        /** True only if that is certain. Other expressions, such as the call of a bean, may need no user. */
+        static boolean deniesWorker(BeanFactory beans, Advisor check, Class<?> type, Method worker) {
+            SecurityContextHolderStrategy users = beans.getBeanProvider(SecurityContextHolderStrategy.class)
+                    .getIfUnique(SecurityContextHolder::getContextHolderStrategy);
+            if (!users.getClass().getSimpleName().equals("ThreadLocalSecurityContextHolderStrategy")
+                    || !(check instanceof Ordered ordered)) {
+                return false;
+            }
+            // The order is all that identifies an interceptor behind Spring Security's wrappers.
+            if (ordered.getOrder() == AuthorizationInterceptorsOrder.PRE_AUTHORIZE.getOrder()) {
+                return Stream.of(worker, type)
+                        .map(place -> AnnotatedElementUtils.findMergedAnnotation(place, PreAuthorize.class))
+                        .filter(Objects::nonNull)
+                        .limit(1)
+                        .anyMatch(rule -> NEEDS_USER.matcher(rule.value()).lookingAt());
+            }
+            if (ordered.getOrder() == AuthorizationInterceptorsOrder.JSR250.getOrder()) {
+                return AnnotatedElementUtils.hasAnnotation(worker, RolesAllowed.class)
+                        || (AnnotatedElementUtils.hasAnnotation(type, RolesAllowed.class)
+                                && !AnnotatedElementUtils.hasAnnotation(worker, PermitAll.class));
+            }
+            return ordered.getOrder() == AuthorizationInterceptorsOrder.SECURED.getOrder()
+                    && Stream.of(worker, type)
+                            .anyMatch(place -> AnnotatedElementUtils.hasAnnotation(place, Secured.class));
+        }
+    }
+}

@@ -34,6 +34,7 @@ import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.SharedGroupLogs;
+import io.balsa.raft.storage.StateKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -359,7 +360,8 @@ final class GroupsHost implements AutoCloseable {
         String wireName = entry.incarnation().wireName(group);
         GroupAssembly<M> assembly = new GroupAssembly<>(description, id, port, group, replica, own);
         NodeData.Storage storage = files.isPresent() ? openStorage(own, group, id) : new NodeMemory().storage();
-        directoryOf(group).ifPresent(directory -> replica.kind().check(directory, storage.log(), storage.snapshots()));
+        StateKind kind = replica.kindIn(directoryOf(group));
+        directoryOf(group).ifPresent(directory -> kind.check(directory, storage.log(), storage.snapshots()));
         if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
             checkNotAlone(group);
         }
@@ -374,7 +376,7 @@ final class GroupsHost implements AutoCloseable {
         // The node closes its storage itself. It leaves the storage open if one of its threads is still writing.
         own.release(storage::owns);
         own.keep("node", () -> host.stop(wireName));
-        directoryOf(group).ifPresent(replica.kind()::recordIn);
+        directoryOf(group).ifPresent(kind::recordIn);
         own.keep("clients", () -> port.clients().end(group));
         RaftGroup<M> started = assembly.begin(node, options, peers, () -> end(group, member));
         onStart.accept(started);

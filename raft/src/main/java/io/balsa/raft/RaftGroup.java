@@ -472,7 +472,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupPeers peers = GroupPeers.over(connections, options, applicationVersion);
             connections.setMemberCommands(new GroupMemberCommands());
             RaftNode node = parts.start(
-                    replica.kind(),
+                    replica.kindIn(settings.dataDirectory()),
                     builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
             return assembly.begin(node, options, peers, parts::close);
         }

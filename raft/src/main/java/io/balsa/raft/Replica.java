@@ -52,14 +52,26 @@ record Replica<M>(
 
     /** Whether the application has given a {@link StateMachine}, which answers queries itself. */
     boolean hasOwnQueries() {
-        return kind() == StateKind.STATE_MACHINE;
+        return store.isEmpty() && !(machine instanceof ReplicatedStateMachine);
     }
 
-    StateKind kind() {
+    /** Its kind for a data directory. Call this before the node starts. */
+    StateKind kindIn(Optional<Path> directory) {
         if (store.isPresent()) {
             return StateKind.DISK_STATE;
         }
-        return machine instanceof ReplicatedStateMachine ? StateKind.REPLICATED_STATE : StateKind.STATE_MACHINE;
+        boolean isReplicatedState = machine instanceof ReplicatedStateMachine
+                || (directory.filter(StateKind.REPLICATED_STATE::isRecordedIn).isPresent() && wrapsReplicatedState());
+        return isReplicatedState ? StateKind.REPLICATED_STATE : StateKind.STATE_MACHINE;
+    }
+
+    /** Whether the application's machine leaves its snapshots to a {@link ReplicatedStateMachine}. */
+    private boolean wrapsReplicatedState() {
+        try (StateMachine.Snapshot empty = machine.cutSnapshot()) {
+            return empty instanceof HeldSnapshot || empty instanceof StreamedSnapshot;
+        } catch (RuntimeException needsAnEntryFirst) {
+            return false;
+        }
     }
 
     /** See {@link DiskMachine#visibleIndex}; 0 for a state in memory, which is never ahead of its node. */

@@ -20,6 +20,7 @@ import io.balsa.raft.storage.StoppedGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -184,6 +185,21 @@ class StateKindsTest extends GroupFixture {
         assertWhole(DISK_STATE);
         assertThatThrownBy(() -> start(REPLICATED_STATE)).hasMessageContaining("that of a StateMachine");
         assertWhole(STATE_MACHINE);
+    }
+
+    @Test
+    void aMachineThatWrapsAReplicatedStateSharesItsSnapshots() throws Exception {
+        for (int round = 0; round < 2; round++) {
+            StateMachine wrapped = new ReplicatedStateMachine<>(Words::new);
+            StateMachine wrapper = (StateMachine) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {StateMachine.class},
+                    (proxy, method, arguments) -> method.invoke(wrapped, arguments));
+            try (RaftGroup<?> group = start(members.builder("n1", data).stateMachine(wrapper))) {
+                fill(group);
+            }
+            assertWhole(REPLICATED_STATE);
+        }
     }
 
     @Test

@@ -1,14 +1,17 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,7 +65,10 @@ public enum StateKind {
                     recorded.stream().filter(kind -> kind != DISK_STATE).findFirst();
             boolean follows = this == DISK_STATE
                     ? usesStore(directory) || covers(log, latest.get())
-                    : writer.orElse(this) == this;
+                    : writer.orElse(this) == this
+                            || (this == REPLICATED_STATE
+                                    && isOfReplicatedState(
+                                            snapshot, latest.get().metadata()));
             if (!isOfStore && !follows) {
                 String kind = writer.map(ran -> ran.text).orElse("a state in memory");
                 throw rejection(data, kind, directory, this == DISK_STATE ? "" : unlessCompatible(directory));
@@ -77,6 +83,17 @@ public enum StateKind {
 
     private static boolean covers(LogStorage log, SnapshotDescription snapshot) {
         return log.firstIndex() == 1 && log.lastIndex() >= snapshot.metadata().index();
+    }
+
+    /** A {@code StateMachine} may wrap a {@code ReplicatedStateMachine}, whose snapshots begin with their format, index and time. */
+    private static boolean isOfReplicatedState(BufferedInputStream snapshot, SnapshotMetadata metadata)
+            throws IOException {
+        byte[] header = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES)
+                .putInt(1)
+                .putLong(metadata.index())
+                .putLong(metadata.timeMillis())
+                .array();
+        return Arrays.equals(header, new GroupSessions().restore(snapshot).readNBytes(header.length));
     }
 
     /** A marker without sessions is four bytes, which a {@code StateMachine} may have written too. */
@@ -112,6 +129,11 @@ public enum StateKind {
                 throw DurableFiles.writeFailure("write", directory.resolve(FILE), e);
             }
         }
+    }
+
+    /** Whether this kind ran last on a directory, or before its store. */
+    public boolean isRecordedIn(Path directory) {
+        return recordedIn(directory).contains(this);
     }
 
     /** Whether a directory has a store, and no other kind of state has run there since. */

@@ -534,6 +534,10 @@ public final class MapReplica {
         Optional.ofNullable(mine)
                 .flatMap(before -> hiddenByAnotherRun(before, item.versions(), merged))
                 .ifPresent(own -> write(item.key(), own.value(), time.millis()));
+        if (mine == null && options.strategy() == MergeStrategy.LAST_WRITE_WINS && merged.hidesWriteOf(self)) {
+            // This run wrote the key and has nothing left of it, so it was removed, and the tombstone is gone.
+            remove(item.key(), time.millis());
+        }
     }
 
     /** Whether a version was here before, and was replaced or removed since. It may come once more. */

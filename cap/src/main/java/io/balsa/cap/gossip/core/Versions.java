@@ -85,6 +85,15 @@ public record Versions(VersionVector history, List<Version> present) {
         return latest;
     }
 
+    /** Whether a run has written the key, and a value from another run of its node is still present. */
+    boolean hidesWriteOf(Replica run) {
+        return history.get(run) > 0
+                && present.stream()
+                        .filter(version -> !version.isRemoval())
+                        .map(version -> version.dot().replica())
+                        .anyMatch(writer -> writer.node().equals(run.node()) && !writer.equals(run));
+    }
+
     boolean has(Dot dot) {
         for (Version version : present) {
             if (version.dot().equals(dot)) {

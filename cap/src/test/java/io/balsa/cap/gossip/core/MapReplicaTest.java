@@ -347,6 +347,25 @@ class MapReplicaTest {
         assertEverywhere("k", "2");
     }
 
+    /** Node a restarts with a slower clock, and all members confirm its removal before it has fetched the map. */
+    @Test
+    void aNodeRepeatsAForgottenRemovalThatItsEarlierValueHides() {
+        start(A, 1).put("k", bytes("old"), millis + 30_000);
+        replicas.get(A).put("untouched", bytes("old"), millis + 30_000);
+        startOthers();
+        MapReplica a = start(A, 2);
+        a.takeMessages(); // Its requests for the map are lost.
+        a.remove("k", millis);
+        a.takeMessages().forEach(sent -> replicas.get(sent.to()).receive(A, sent.message()));
+        for (NodeId node : List.of(B, C)) {
+            replicas.get(node).takeMessages().forEach(sent -> a.receive(node, sent.message()));
+        }
+        a.tick(millis);
+        assertThat(a.removals()).isZero();
+        pass(5);
+        NODES.forEach(node -> assertThat(replicas.get(node).keys()).containsExactly("untouched"));
+    }
+
     /** One node gets what another knows of the key k, as after a read of several nodes. */
     private void tell(NodeId from, NodeId to) {
         tell(from, to, "k", replicas.get(from).versions("k"));

@@ -26,9 +26,17 @@ final class MapComparisons {
     /** Members that also had more than they could send at once. */
     private final Set<NodeId> waiting = new LinkedHashSet<>();
 
-    /** @param peers the other members, as they change */
+    /**
+     * @param run numbers the first comparison. A late response to an earlier run must not match, or the parts before it would be skipped.
+     * @param peers the other members, as they change
+     */
     MapComparisons(
-            MapOptions options, KeyBuckets keys, Map<NodeId, MapPeer> peers, BiConsumer<NodeId, MapMessage> send) {
+            long run,
+            MapOptions options,
+            KeyBuckets keys,
+            Map<NodeId, MapPeer> peers,
+            BiConsumer<NodeId, MapMessage> send) {
+        this.number = run - 1;
         this.options = options;
         this.keys = keys;
         this.peers = peers;

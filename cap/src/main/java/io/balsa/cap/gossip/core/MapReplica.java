@@ -90,7 +90,7 @@ public final class MapReplica {
         this.self = Objects.requireNonNull(self, "self");
         this.options = Objects.requireNonNull(options, "options");
         this.clock = new MembersClock(wallMillis);
-        this.comparisons = new MapComparisons(options, keys.parts(), peers, this::send);
+        this.comparisons = new MapComparisons(self.run(), options, keys.parts(), peers, this::send);
     }
 
     // ---- the application -------------------------------------------------------------------------------------------

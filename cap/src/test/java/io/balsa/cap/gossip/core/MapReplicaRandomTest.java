@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Maps on up to five nodes, under random writes, cuts, lost messages, restarts and clocks. */
@@ -29,6 +30,12 @@ class MapReplicaRandomTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(SimulatedMaps.violation(seed, true)).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1443, false", "869, false"})
+    void seedsThatHaveFailedPass(long seed, boolean mayBeFull) {
+        assertThat(SimulatedMaps.violation(seed, mayBeFull)).isEmpty();
     }
 
     @ParameterizedTest

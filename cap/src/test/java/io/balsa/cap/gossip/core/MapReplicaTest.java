@@ -216,6 +216,23 @@ class MapReplicaTest {
     }
 
     @Test
+    void aResponseToAnEarlierRunDoesNotEndAComparison() {
+        MapReplica a = start(A, 1_000);
+        startOthers();
+        MapReplica b = replicas.get(B);
+        b.put("k", bytes("v"), millis);
+        pass(2);
+        a.receive(B, new MapMessage.TooFar());
+        b.receive(A, a.takeMessages().get(0).message());
+        MapMessage noDifference = b.takeMessages().get(0).message();
+        MapReplica restarted = start(A, 2_000);
+        restarted.receive(B, new MapMessage.TooFar());
+        restarted.receive(B, noDifference);
+        pass(5);
+        assertEverywhere("k", "v");
+    }
+
+    @Test
     void aRunThatTakesAHigherNumberReplacesNothingOfOthers() {
         options = options.withStrategy(MergeStrategy.VERSION_VECTOR);
         start(A, 9).put("old", bytes("0"), millis);

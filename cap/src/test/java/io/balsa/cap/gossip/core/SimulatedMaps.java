@@ -48,7 +48,7 @@ public final class SimulatedMaps {
 
     private final TreeSet<String> uncertain = new TreeSet<>();
     private final List<Read> reads = new ArrayList<>();
-    private final List<String> wrongReads = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
     /** How far the clock of each node is ahead. It changes with each start. */
     private final Map<NodeId, Long> clocks = new HashMap<>();
 
@@ -111,7 +111,7 @@ public final class SimulatedMaps {
     }
 
     private List<String> findings() {
-        List<String> findings = new ArrayList<>(wrongReads);
+        List<String> findings = new ArrayList<>(violations);
         if (!findings.isEmpty()) {
             return findings;
         }
@@ -250,7 +250,14 @@ public final class SimulatedMaps {
         // Clocks of nodes differ.
         long wallMillis = millis + clocks.get(node);
         boolean isRemoval = random.nextInt(3) == 0;
+        List<Version> before = replicas.get(node).get(key);
         WriteHistory.Write write = history.write(node, replicas.get(node), key, isRemoval, wallMillis);
+        // A removal may have no time, and a clock that is years ahead is not followed.
+        if (!isRemoval && !isAClockWrong) {
+            before.stream()
+                    .filter(version -> version.time().compareTo(write.time()) >= 0)
+                    .forEach(version -> violations.add(write + " is not later than " + version.dot()));
+        }
         written.put(key, isRemoval ? Optional.empty() : Optional.of(write.id()));
         uncertain.remove(key);
     }
@@ -274,7 +281,7 @@ public final class SimulatedMaps {
         long question = replica.ask(isOfAll ? Optional.empty() : Optional.of(key));
         reads.add(new Read(node, question, key, copies, history.last(), expected));
         history.wronglyConfirmed(node, replica, copies, replicas.values())
-                .forEach(write -> wrongReads.add(node + " takes for confirmed by " + copies + " nodes: " + write));
+                .forEach(write -> violations.add(node + " takes for confirmed by " + copies + " nodes: " + write));
     }
 
     private void checkReads() {
@@ -285,12 +292,12 @@ public final class SimulatedMaps {
             }
             for (WriteHistory.Write write : read.expected()) {
                 if (history.isLost(write, replica)) {
-                    wrongReads.add(read.node() + " reads " + read.copies() + " nodes and lacks " + write);
+                    violations.add(read.node() + " reads " + read.copies() + " nodes and lacks " + write);
                 }
             }
             if (read.copies() == nodes.size()) {
                 history.risen(replica, read.key(), read.lastWrite())
-                        .forEach(risen -> wrongReads.add(read.node() + " reads all nodes and still has " + risen));
+                        .forEach(risen -> violations.add(read.node() + " reads all nodes and still has " + risen));
             }
             replica.endQuestion(read.question());
             return true;

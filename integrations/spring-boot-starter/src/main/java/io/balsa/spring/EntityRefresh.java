@@ -1,10 +1,11 @@
 package io.balsa.spring;
 
 import jakarta.persistence.LockModeType;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -31,6 +32,14 @@ import org.springframework.orm.ObjectOptimisticLockingFailureException;
  * both. If the current one differs too, one of two updates would be lost, so the call fails. All else stays untouched.
  */
 final class EntityRefresh {
+    /** Who may have acted on the stale state. */
+    enum SeenBy {
+        SECURITY,
+        CALLER,
+        /** Too late for a refresh, which would hide that it has computed from old values. The entity is only checked. */
+        METHOD
+    }
+
     private final SessionImplementor session;
     private final PersistenceContext context;
     private final AttributeValues values;
@@ -38,22 +47,22 @@ final class EntityRefresh {
     private final EntityEntry entry;
     private final EntityPersister persister;
     private final String lock;
+    private final SeenBy seenBy;
     private final Object[] currentState;
     private final Object[] loadedState;
     private final boolean isDirty;
 
-    /** The entities of a session that have a row and a state. Maps, such as the audit rows of Envers, are left out. */
-    static List<EntityRefresh> all(SessionImplementor session, String lock) {
+    /** The entities of a session that have a row and a state, oldest first. Maps, such as the audit rows of Envers, are left out. */
+    static Stream<Object> managed(SessionImplementor session, int skipped) {
         return Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                .skip(skipped)
                 .filter(managed -> managed.getValue().isExistsInDatabase()
                         && !managed.getValue().getStatus().isDeletedOrGone())
                 .map(Map.Entry::getKey)
-                .filter(entity -> Hibernate.isInitialized(entity) && !(entity instanceof Map))
-                .map(entity -> new EntityRefresh(session, entity, lock))
-                .toList();
+                .filter(entity -> Hibernate.isInitialized(entity) && !(entity instanceof Map));
     }
 
-    private EntityRefresh(SessionImplementor session, Object entity, String lock) {
+    EntityRefresh(SessionImplementor session, Object entity, String lock, SeenBy seenBy) {
         this.session = session;
         this.context = session.getPersistenceContextInternal();
         this.values = new AttributeValues(session);
@@ -61,9 +70,11 @@ final class EntityRefresh {
         this.entry = context.getEntry(entity);
         this.persister = entry.getPersister();
         this.lock = lock;
+        this.seenBy = seenBy;
         this.currentState = persister.getValues(entity);
         this.loadedState = snapshot(entry, entity);
         this.isDirty = IntStream.range(0, currentState.length)
+                .filter(i -> persister.getPropertyCheckability()[i])
                 .anyMatch(i -> !values.areEqual(persister.getPropertyTypes()[i], loadedState[i], currentState[i])
                         || (currentState[i] instanceof PersistentCollection<?> collection && collection.isDirty()));
     }
@@ -73,22 +84,44 @@ final class EntityRefresh {
         return of.getLoadedState() == null ? persister.getValues(instance) : of.getLoadedState();
     }
 
-    boolean isDirty() {
-        return isDirty;
+    /** Hibernate also writes an unchanged entity if the class of an attribute lacks {@code equals}. */
+    boolean awaitsUpdate() {
+        return entry.getLoadedState() != null
+                && persister.isMutable()
+                && persister.findDirty(currentState, loadedState, entity, session) != null;
+    }
+
+    boolean differsFrom(EntityRefresh earlier) {
+        return earlier == null
+                || IntStream.range(0, currentState.length)
+                        .anyMatch(i -> !values.areEqual(
+                                persister.getPropertyTypes()[i], earlier.currentState[i], currentState[i]));
+    }
+
+    private boolean updatesAllColumns() {
+        return !AnnotatedElementUtils.hasAnnotation(persister.getMappedClass(), DynamicUpdate.class);
+    }
+
+    private boolean overwrites(String attribute) {
+        int index = Arrays.asList(persister.getPropertyNames()).indexOf(attribute);
+        return persister.getPropertyUpdateability()[index] && updatesAllColumns() && awaitsUpdate();
     }
 
     /** Whether the current transaction has written the whole row, which no other one can have changed since. */
     boolean isWritten() {
-        return entry.getLockMode() == LockMode.WRITE
-                && !AnnotatedElementUtils.hasAnnotation(type(), DynamicUpdate.class);
+        return entry.getLockMode() == LockMode.WRITE && updatesAllColumns();
     }
 
     boolean isLocked() {
         return entry.getLockMode().greaterThan(LockMode.READ);
     }
 
-    Class<?> type() {
-        return persister.getMappedClass();
+    EntityPersister persister() {
+        return persister;
+    }
+
+    Object entity() {
+        return entity;
     }
 
     Object id() {
@@ -96,7 +129,7 @@ final class EntityRefresh {
     }
 
     /** A query, since {@code find} would join and lock eager associations too. Hibernate itself rejects the update of a deleted row. */
-    void copyFromLockedRow(Session reader) {
+    void checkLockedRow(Session reader) {
         reader.createSelectionQuery("from " + entry.getEntityName() + " e where e = :entity", Object.class)
                 .setParameter("entity", entity)
                 .setLockMode(LockModeType.PESSIMISTIC_WRITE)
@@ -110,8 +143,11 @@ final class EntityRefresh {
         EntityEntry stored = reader.getPersistenceContextInternal().getEntry(row);
         boolean hasNewVersion = persister.isVersioned()
                 && !values.areEqual(persister.getVersionType(), entry.getVersion(), stored.getVersion());
-        if (hasNewVersion && isDirty) {
-            throw conflict("version");
+        boolean isCheckedByHibernate = hasNewVersion
+                || persister.getEntityMappingType().optimisticLockStyle().isAllOrDirty();
+        if (isCheckedByHibernate && (seenBy != SeenBy.SECURITY || isDirty)) {
+            // The caller may have compared an ETag, or computed from the old state, so its write must fail.
+            return;
         }
         Object[] storedState = snapshot(stored, row);
         boolean isChanged = false;
@@ -151,13 +187,19 @@ final class EntityRefresh {
                 && AttributeValues.areEmbeddables(type, current[i], stored)) {
             return mergeEmbeddable(name, (CompositeType) type, i, loaded, current, stored);
         }
-        if (!values.areEqual(type, loaded[i], current[i])) {
-            // Two equal numbers may be two increments.
-            boolean isSameChange = !(stored instanceof Number) && values.areEqual(type, current[i], stored);
+        if (!values.areEqual(type, loaded[i], current[i]) || (seenBy == SeenBy.METHOD && overwrites(name))) {
+            // Two equal numbers may be two increments. The method may have repeated another holder's work,
+            // unless it mirrors its own bulk update, which leaves an action in the queue.
+            boolean isSameChange = !(stored instanceof Number)
+                    && values.areEqual(type, current[i], stored)
+                    && (seenBy != SeenBy.METHOD || session.getActionQueue().hasAfterTransactionActions());
             if (isSameChange || isWritten() || AttributeValues.mayBeStoredAs(loaded[i], stored)) {
                 return false;
             }
             throw conflict(name);
+        }
+        if (seenBy == SeenBy.METHOD) {
+            return false;
         }
         // An association must refer to an entity of this session.
         current[i] = stored != null && (type.isAssociationType() || type.isComponentType())
@@ -203,6 +245,9 @@ final class EntityRefresh {
         var mapping = known.getLoadedPersister();
         var before = values.countElements(mapping, known.getSnapshot() == null ? loaded[i] : known.getSnapshot());
         var ours = values.countElements(mapping, current[i]);
+        if (seenBy == SeenBy.METHOD && ours.equals(before)) {
+            return false;
+        }
         var theirs = values.countElements(mapping, stored);
         // The caller's own change may be stored already, as the row of a child.
         if (Stream.concat(before.keySet().stream(), theirs.keySet().stream())
@@ -224,8 +269,8 @@ final class EntityRefresh {
     }
 
     /** For a deleted row. Once detached, changes of the entity would be ignored, and saving it would insert it again. */
-    void requireUnused(List<Object> arguments) {
-        if (isDirty || arguments.stream().anyMatch(argument -> argument == entity)) {
+    void requireUnused(Set<Object> arguments) {
+        if (isDirty || arguments.contains(entity)) {
             throw stale("its row was deleted meanwhile");
         }
     }
@@ -234,18 +279,15 @@ final class EntityRefresh {
         session.detach(entity);
     }
 
-    /** Detaching cascades, also to a child that has moved to another parent. */
-    void requireManaged() {
-        if (context.getEntry(entity) == null) {
-            throw stale("the row of its parent was deleted meanwhile");
-        }
+    EntityRefresh forOther(Object other) {
+        return new EntityRefresh(session, other, lock, seenBy);
     }
 
     private RuntimeException conflict(String attribute) {
-        return stale("the caller's pending change conflicts with a newer '" + attribute + "' in the database");
+        return stale("its pending change conflicts with a newer '" + attribute + "' in the database");
     }
 
-    private RuntimeException stale(String cause) {
+    RuntimeException stale(String cause) {
         return new ObjectOptimisticLockingFailureException(
                 entry.getEntityName(),
                 id(),

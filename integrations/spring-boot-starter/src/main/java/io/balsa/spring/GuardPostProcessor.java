@@ -83,6 +83,12 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
             index--;
         }
         proxy.addAdvisor(index, advisor);
+        for (int i = 0; i < index && properties.refreshEntities(); i++) {
+            if (AdviceProperties.isSecurity(others[i])) {
+                proxy.addAdvisor(i, new DefaultPointcutAdvisor(methods, new PersistenceContexts.BeforeSecurity()));
+                break;
+            }
+        }
         if (CurrentLock.HAS_TRANSACTIONS) {
             proxy.addAdvisor(innermost);
         }

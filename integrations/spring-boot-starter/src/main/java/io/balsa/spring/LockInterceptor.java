@@ -113,7 +113,7 @@ final class LockInterceptor implements MethodInterceptor {
                 try (HeldLock lock = new HeldLock(lease.get(), running)) {
                     CurrentLock.keepForTransaction(lock);
                     if (properties.refreshEntities()) {
-                        PersistenceContexts.lockAcquired(key, call.getArguments());
+                        PersistenceContexts.lockAcquired(lock.lease(), call);
                     }
                     return run(call, lock, work);
                 }

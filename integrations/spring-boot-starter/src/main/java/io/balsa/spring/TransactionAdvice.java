@@ -63,7 +63,7 @@ final class TransactionAdvice implements MethodInterceptor {
             JdbcTransaction.guard(guard.fence().get(), own.lease(), method);
             if (properties.refreshEntities()) {
                 // The fence may have waited for the commit of a previous holder.
-                PersistenceContexts.refresh(own.lease().key(), call.getArguments());
+                PersistenceContexts.refresh(own.lease(), call);
             }
         }
         return call.proceed();

@@ -70,7 +70,8 @@ final class WorkerAdvice implements BeanPostProcessor {
                         "Remove @LeaderOnly, or move the method to a class without it. A partition has one owner already.");
             } else if (!AdviceProperties.isSecurity(other)) {
                 // The application's own aspect may log in.
-                mayHaveUser |= !(advice instanceof ExposeInvocationInterceptor);
+                mayHaveUser |= !(advice instanceof ExposeInvocationInterceptor
+                        || advice instanceof PersistenceContexts.BeforeSecurity);
             } else if (!mayHaveUser && Security.deniesWorker(beans, other, type, worker)) {
                 throw rejected(
                         type,

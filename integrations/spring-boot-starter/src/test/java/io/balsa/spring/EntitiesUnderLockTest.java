@@ -13,6 +13,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.FetchType;
+import jakarta.persistence.FlushModeType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
@@ -24,6 +25,7 @@ import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
+import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.OrderColumn;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.Version;
@@ -41,6 +43,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.rowset.serial.SerialBlob;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -58,6 +61,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -70,6 +74,8 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.security.access.prepost.PreAuthorize;
+import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -100,6 +106,9 @@ class EntitiesUnderLockTest extends OneNodeTest {
 
         @ManyToOne(fetch = FetchType.LAZY)
         Account parent;
+
+        @OneToMany(cascade = CascadeType.ALL)
+        List<Account> children = new ArrayList<>();
 
         @OneToOne(mappedBy = "account", cascade = CascadeType.ALL, orphanRemoval = true)
         Card card;
@@ -198,6 +207,13 @@ class EntitiesUnderLockTest extends OneNodeTest {
 
     record TotalId(long owner, int week) implements Serializable {}
 
+    /** The result of a native query. Its table is dropped. */
+    @Entity(name = "Report")
+    static class Report {
+        @Id
+        long id;
+    }
+
     /** Commits the previous holder's deposit while the fence's statement runs. */
     public static class LateCommit implements Trigger {
         @Override
@@ -208,7 +224,21 @@ class EntitiesUnderLockTest extends OneNodeTest {
     }
 
     @EnableTransactionManagement
+    @EnableMethodSecurity
     static class Bank {
+        @PreAuthorize("#p0.get() != null")
+        @BalsaLock("account")
+        @Transactional
+        public void secured(Supplier<?> expression, Runnable body) {
+            body.run();
+        }
+
+        @BalsaLock("account")
+        @Transactional
+        public void withArgument(Object argument, Runnable body) {
+            body.run();
+        }
+
         @BalsaLock("account")
         @Transactional
         public void locked(Runnable body) {
@@ -219,6 +249,12 @@ class EntitiesUnderLockTest extends OneNodeTest {
         @Transactional
         public void deposit(Account account) {
             account.balance++;
+        }
+
+        @BalsaLock(value = "week-#{#p0}", ttl = "2m")
+        @Transactional
+        public void byWeek(int week, Runnable body) {
+            body.run();
         }
 
         @BalsaLock("other")
@@ -251,6 +287,7 @@ class EntitiesUnderLockTest extends OneNodeTest {
     @BeforeAll
     static void start() {
         factory = database("entities");
+        elsewhere(factory, other -> other.createNativeQuery("DROP TABLE Report").executeUpdate());
         application = application();
         bank = application.getBean(Bank.class);
         outer = new TransactionTemplate(application.getBean(JpaTransactionManager.class));
@@ -281,9 +318,10 @@ class EntitiesUnderLockTest extends OneNodeTest {
             }
         });
         bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        bean.setManagedTypes(PersistenceManagedTypes.of(Stream.of(Account.class, Booking.class, Card.class, Total.class)
-                .map(Class::getName)
-                .toArray(String[]::new)));
+        bean.setManagedTypes(PersistenceManagedTypes.of(
+                Stream.of(Account.class, Booking.class, Card.class, Total.class, Report.class)
+                        .map(Class::getName)
+                        .toArray(String[]::new)));
         bean.setJpaPropertyMap(Map.of(
                 "hibernate.hbm2ddl.auto",
                 "create",
@@ -414,7 +452,7 @@ class EntitiesUnderLockTest extends OneNodeTest {
     @ValueSource(booleans = {false, true})
     void anUpdateFromAnOlderSnapshotFails(boolean isFlushedByQuery) {
         claimsRepeatableRead = true;
-        outer.executeWithoutResult(status -> bank.locked(() -> readStale().name = "mine"));
+        outer.executeWithoutResult(status -> bank.locked(() -> read().name = "mine"));
         assertThatThrownBy(() -> outer.executeWithoutResult(status -> bank.locked(() -> {
                     readStale().balance++;
                     if (isFlushedByQuery) {
@@ -422,9 +460,10 @@ class EntitiesUnderLockTest extends OneNodeTest {
                                 .getSingleResult();
                     }
                 })))
-                .isInstanceOf(OptimisticLockingFailureException.class)
+                .isInstanceOf(
+                        isFlushedByQuery ? OptimisticLockException.class : OptimisticLockingFailureException.class)
                 .hasMessageContaining("'balance'");
-        assertStored(stored -> stored.name + stored.balance, "mine20");
+        assertStored(stored -> stored.name + stored.balance, "mine10");
     }
 
     @Test
@@ -520,16 +559,150 @@ class EntitiesUnderLockTest extends OneNodeTest {
                 List.of(2, 1, 1, id));
     }
 
-    @Test
-    void aVersionIsRefreshedUnlessTheCallerHasChangedTheEntity() {
+    private Booking readStaleBooking() {
         Booking booking = read().bookings.get(0);
         otherHolder(other -> other.bookings.get(0).amount += 10);
-        bank.locked(() -> booking.amount++);
-        assertStored(stored -> stored.bookings.get(0).amount, 11);
+        return booking;
+    }
 
-        booking.text = "mine";
-        otherHolder(other -> other.bookings.get(0).amount += 10);
-        assertRejected("'version'");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVersionThatTheCallerHasReadStillRejectsAStaleWrite(boolean isSecured) {
+        Booking booking = readStaleBooking();
+        int computed = booking.amount + 1;
+        Consumer<Runnable> method = isSecured ? body -> bank.secured(this::read, body) : bank::locked;
+        assertThatThrownBy(() -> method.accept(() -> booking.amount = computed))
+                .isInstanceOf(OptimisticLockingFailureException.class);
+        assertStored(stored -> stored.bookings.get(0).amount, 10);
+    }
+
+    @Test
+    void aVersionThatOnlyTheSecurityExpressionHasReadIsRefreshed() {
+        read();
+        bank.secured(
+                () -> List.of(readStaleBooking(), fillContext()),
+                () -> read().bookings.get(0).amount++);
+        assertStored(stored -> stored.bookings.get(0).amount, 11);
+    }
+
+    /** Loads so many entities that the earlier ones are not among the recent. */
+    private List<Total> fillContext() {
+        elsewhere(factory, other -> {
+            for (int week = 0; week < 60; week++) {
+                Total total = new Total();
+                total.owner = id;
+                total.week = week;
+                other.persist(total);
+            }
+        });
+        return view.createQuery("from Total where owner = " + id, Total.class).getResultList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachLockOfALoopReadsABoundedNumberOfRows(boolean isOneTransaction) {
+        List<Total> totals = fillContext();
+        Statistics statistics = statistics();
+        Runnable loop = () -> totals.forEach(total -> bank.byWeek(total.week, () -> {
+            total.amount++;
+            view.createQuery("select count(*) from Card", Long.class).getSingleResult();
+        }));
+        if (isOneTransaction) {
+            outer.executeWithoutResult(status -> loop.run());
+        } else {
+            loop.run();
+        }
+        assertThat(statistics.getEntityUpdateCount()).isEqualTo(totals.size());
+        assertThat(statistics.getEntityLoadCount()).isLessThanOrEqualTo(33L * totals.size());
+        assertThat(statistics.getPrepareStatementCount()).isLessThanOrEqualTo(4L * totals.size());
+    }
+
+    @Test
+    void theCheckAtTheFlushReadsNoUnchangedCollection() {
+        otherHolder(other -> Stream.generate(Booking::new).limit(100).forEach(other.bookings::add));
+        Account account = read();
+        Hibernate.initialize(account.bookings);
+        Statistics statistics = statistics();
+        bank.locked(() -> account.balance++);
+        assertThat(statistics.getEntityLoadCount()).isLessThan(40);
+    }
+
+    @Test
+    void inALargeContextTheArgumentsAreCurrent() {
+        Account account = read();
+        otherHolder(other -> other.children.add(new Account()));
+        Account child = account.children.get(0);
+        fillContext();
+        for (Object argument : List.of(account, id, List.of(account), new Long[] {id, null})) {
+            readStale();
+            otherHolder(other -> other.children.get(0).balance++);
+            bank.withArgument(argument, () -> account.balance += child.balance);
+        }
+        assertStored(Account::balance, 40 + 1 + 2 + 3 + 4);
+    }
+
+    static Stream<Consumer<Account>> changes() {
+        return Stream.of(
+                account -> account.balance++,
+                account -> account.name += "x",
+                account -> account.pins[0]++,
+                account -> account.limits.perShop.merge("a", 1, Integer::sum));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changes")
+    void inALargeContextAnotherStaleWriteFails(Consumer<Account> change) {
+        Hibernate.initialize(read().limits.perShop);
+        fillContext();
+        otherHolder(change);
+        assertThatThrownBy(() -> bank.locked(() -> {
+                    bank.withoutTransaction(() -> {});
+                    change.accept(read());
+                }))
+                .isInstanceOf(OptimisticLockingFailureException.class);
+    }
+
+    /** Hibernate writes an account at each flush, since its note has no {@code equals}. */
+    @Test
+    void inALargeContextAnUnchangedAttributeOverwritesNothing() {
+        readStale();
+        fillContext();
+        assertThatThrownBy(() -> bank.locked(() -> {})).hasMessageContaining("'balance'");
+        assertStored(Account::balance, 10);
+    }
+
+    @Test
+    void theMethodMayMirrorItsOwnBulkUpdate() {
+        read();
+        fillContext();
+        bank.locked(() -> {
+            view.createQuery("update Account set name = 'paid'")
+                    .setFlushMode(FlushModeType.COMMIT)
+                    .executeUpdate();
+            read().name = "paid";
+        });
+        assertStored(stored -> stored.name, "paid");
+    }
+
+    @Test
+    void writesAfterTheLockAreNotChecked() {
+        read();
+        fillContext();
+        bank.locked(() -> {});
+        outer.executeWithoutResult(status -> readStale().balance = 1);
+        assertStored(Account::balance, 1);
+    }
+
+    @Test
+    void anEntityWithoutATableIsLeftAlone() {
+        outer.executeWithoutResult(status -> {
+            Object report =
+                    view.createNativeQuery("SELECT 1 AS id", Report.class).getSingleResult();
+            bank.deposit(readStale());
+            assertThat(view.contains(report)).isTrue();
+        });
+        bank.deposit(readStale());
+        assertStored(Account::balance, 22);
     }
 
     @Test
@@ -616,10 +789,8 @@ class EntitiesUnderLockTest extends OneNodeTest {
 
     @Test
     void aReadOnlyEntityIsCurrent() {
-        Booking booking = readStale().bookings.get(0);
-        view.unwrap(Session.class).setReadOnly(booking, true);
-        otherHolder(other -> other.bookings.get(0).amount = 3);
-        bank.locked(() -> assertThat(read().balance + booking.amount).isEqualTo(13));
+        view.unwrap(Session.class).setReadOnly(readStale(), true);
+        bank.locked(() -> assertThat(read().balance).isEqualTo(10));
     }
 
     private Account readDeleted() {
@@ -669,15 +840,6 @@ class EntitiesUnderLockTest extends OneNodeTest {
         outer.executeWithoutResult(status -> scroll.run());
         assertStored(
                 stored -> stored.bookings.stream().mapToInt(each -> each.amount).sum(), 6);
-    }
-
-    @Test
-    void manyEntitiesAreReadTogether() {
-        otherHolder(other -> Stream.generate(Booking::new).limit(100).forEach(other.bookings::add));
-        view.createQuery("from Booking", Booking.class).getResultList();
-        Statistics statistics = statistics();
-        bank.locked(() -> {});
-        assertThat(statistics.getPrepareStatementCount()).isOne();
     }
 
     @Test

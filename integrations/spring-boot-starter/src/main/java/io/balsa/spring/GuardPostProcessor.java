@@ -114,11 +114,11 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         // On a class, LeaderOnly leaves these callbacks to every instance.
         if (hasAny(method, PostConstruct.class, PreDestroy.class)
                 && hasAny(method, BalsaLock.class, LeaderOnly.class)) {
-            throw new StartFailure(
-                    annotation + " can't have an effect at " + nameOf(type, method)
-                            + ", since Spring calls @PostConstruct and @PreDestroy methods without their proxy.",
-                    "Use an @EventListener for ApplicationReadyEvent, LeadershipGainedEvent or ContextClosedEvent. To run without the"
-                            + " annotation at that time, call the method from a separate callback.");
+            LOG.warn(
+                    "{} runs without {} when Spring calls it as a @PostConstruct or @PreDestroy method; use an @EventListener for"
+                            + " ApplicationReadyEvent, LeadershipGainedEvent or ContextClosedEvent",
+                    nameOf(type, method),
+                    annotation);
         }
         int modifiers = method.getModifiers();
         Optional<String> obstacle = Modifier.isPrivate(modifiers)

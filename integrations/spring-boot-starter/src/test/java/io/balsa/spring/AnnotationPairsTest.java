@@ -181,7 +181,7 @@ class AnnotationPairsTest extends OneNodeTest {
         /** Why startup fails, or null. */
         String rejection() {
             if (balsa != Balsa.PARTITIONED) {
-                return isCallback() && balsa != Balsa.LEADER_ON_CLASS ? "without their proxy" : null;
+                return null;
             }
             return switch (other) {
                 case SCHEDULED, POST_CONSTRUCT, PRE_DESTROY -> "no-arg method";
@@ -368,7 +368,7 @@ class AnnotationPairsTest extends OneNodeTest {
 
         Run run = nextRun(pair.name());
         List<String> held = new ArrayList<>();
-        if (pair.balsa == Balsa.LOCK || pair.other == Other.BALSA_LOCK) {
+        if ((pair.balsa == Balsa.LOCK || pair.other == Other.BALSA_LOCK) && !pair.isCallback()) {
             held.add(pair.name());
         }
         if ((pair.balsa != Balsa.LOCK || pair.other == Other.LEADER_ONLY) && !pair.isCallback()) {

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -37,6 +41,20 @@ class GuardPostProcessorTest {
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         processor.postProcessAfterInitialization(bean, "bean");
+    }
+
+    static class Reloading {
+        @PostConstruct
+        @Scheduled(fixedDelay = 1000)
+        @BalsaLock("a")
+        void reload() {}
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aCallbackOnlyGetsAWarningSinceItsOtherCallsAreLocked(CapturedOutput log) {
+        process(new Reloading());
+        assertThat(log).contains("Reloading.reload runs without @BalsaLock");
     }
 
     static class Private {

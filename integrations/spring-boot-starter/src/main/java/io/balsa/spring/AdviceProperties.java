@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import java.util.stream.Stream;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -13,7 +12,8 @@ import org.springframework.util.ClassUtils;
 /**
  * How {@link BalsaLock} and {@link LeaderOnly} wrap a method. Not a bean, since post-processors need it; the annotation gives IDEs the names.
  *
- * @param order Advice with a lower order runs outside BalsaLock and LeaderOnly. Unless set, only that of Spring Security does.
+ * @param order Advice with a lower order runs outside BalsaLock and LeaderOnly. Unless set, only that of Spring Security does,
+ *     or none if JPA entities are not refreshed.
  * @param futuresOnCallingThread Whether a BalsaLock method that returns a future waits for its lock and runs on the calling thread, with all
  *     its thread-locals.
  * @param refreshEntities Whether BalsaLock refreshes the JPA entities that its caller has read before the lock.
@@ -23,16 +23,16 @@ record AdviceProperties(
         Integer order,
         @DefaultValue("false") boolean futuresOnCallingThread,
         @DefaultValue("true") boolean refreshEntities) {
-    private static final boolean HAS_HIBERNATE = Stream.of(
-                    "org.hibernate.Session", "org.springframework.orm.jpa.EntityManagerHolder")
-            .allMatch(name -> ClassUtils.isPresent(name, AdviceProperties.class.getClassLoader()));
-
-    AdviceProperties {
-        refreshEntities &= HAS_HIBERNATE;
-    }
-
-    static AdviceProperties of(Environment environment) {
-        return Binder.get(environment).bindOrCreate("balsa.advice", AdviceProperties.class);
+    static AdviceProperties of(Environment environment, ClassLoader classes) {
+        AdviceProperties set = Binder.get(environment).bindOrCreate("balsa.advice", AdviceProperties.class);
+        boolean hasJpa = ClassUtils.isPresent("jakarta.persistence.Entity", classes)
+                && ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder", classes);
+        boolean refreshes = set.refreshEntities && hasJpa && ClassUtils.isPresent("org.hibernate.Session", classes);
+        if (hasJpa && !refreshes && set.order == null) {
+            // What a security expression loaded before the lock would stay stale.
+            return new AdviceProperties(Ordered.HIGHEST_PRECEDENCE, set.futuresOnCallingThread, false);
+        }
+        return new AdviceProperties(set.order, set.futuresOnCallingThread, refreshes);
     }
 
     /** Whether other advice runs before the lock is acquired. */

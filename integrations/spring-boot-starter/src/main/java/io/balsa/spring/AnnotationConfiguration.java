@@ -32,7 +32,7 @@ class AnnotationConfiguration {
             ObjectProvider<DistributedLock> locks,
             ObjectProvider<LockedCalls> calls,
             Environment environment) {
-        AdviceProperties properties = AdviceProperties.of(environment);
+        AdviceProperties properties = AdviceProperties.of(environment, beans.getBeanClassLoader());
         GuardedMethods<LockGuard> methods = new LockGuardedMethods(beans);
         return new GuardPostProcessor<>(
                 "@BalsaLock",
@@ -58,7 +58,7 @@ class AnnotationConfiguration {
                 methods,
                 new LeaderInterceptor(methods, name -> elections.getObject().join(name)),
                 guard -> elections.getObject().join(guard.election()),
-                AdviceProperties.of(environment),
+                AdviceProperties.of(environment, beans.getBeanClassLoader()),
                 LEADER_ORDER);
     }
 
@@ -69,6 +69,16 @@ class AnnotationConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static CommitChecks balsaCommitChecks() {
             return new CommitChecks();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = {"jakarta.persistence.Entity", "org.springframework.orm.jpa.EntityManagerFactoryInfo"})
+    static class Entities {
+        @Bean
+        EntityWarnings balsaEntityWarnings(
+                ConfigurableListableBeanFactory beans, GuardPostProcessor<LockGuard> balsaLockPostProcessor) {
+            return new EntityWarnings(beans, balsaLockPostProcessor);
         }
     }
 

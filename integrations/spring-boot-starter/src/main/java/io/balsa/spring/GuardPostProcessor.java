@@ -5,6 +5,7 @@ import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -72,6 +73,13 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
             place(proxy);
         }
         return processed;
+    }
+
+    /** The annotated methods of the beans that exist so far. */
+    Map<Method, G> found() {
+        Map<Method, G> found = new HashMap<>();
+        checked.forEach(type -> found.putAll(methods.of(type)));
+        return found;
     }
 
     /** Moves the interceptor inward, past the last advice that belongs outside. */

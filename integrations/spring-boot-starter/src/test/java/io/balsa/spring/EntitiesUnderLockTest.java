@@ -60,20 +60,26 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -225,7 +231,7 @@ class EntitiesUnderLockTest extends OneNodeTest {
 
     @EnableTransactionManagement
     @EnableMethodSecurity
-    static class Bank {
+    public static class Bank {
         @PreAuthorize("#p0.get() != null")
         @BalsaLock("account")
         @Transactional
@@ -256,6 +262,10 @@ class EntitiesUnderLockTest extends OneNodeTest {
         public void byWeek(int week, Runnable body) {
             body.run();
         }
+
+        @Async
+        @BalsaLock("account")
+        public void later(Account account, Booking versioned) {}
 
         @BalsaLock("other")
         public void withoutTransaction(Runnable body) {
@@ -288,15 +298,15 @@ class EntitiesUnderLockTest extends OneNodeTest {
     static void start() {
         factory = database("entities");
         elsewhere(factory, other -> other.createNativeQuery("DROP TABLE Report").executeUpdate());
-        application = application();
+        application = application(context -> {});
         bank = application.getBean(Bank.class);
         outer = new TransactionTemplate(application.getBean(JpaTransactionManager.class));
     }
 
-    private static AnnotationConfigApplicationContext application(String... properties) {
+    private static AnnotationConfigApplicationContext application(Consumer<AnnotationConfigApplicationContext> setup) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        setup.accept(context);
         TestPropertyValues.of("balsa.mode=client", "balsa.nodes=" + node.clientAddress(), "balsa.wait-for-cluster=1m")
-                .and(properties)
                 .applyTo(context);
         context.registerBean(JpaTransactionManager.class, () -> new JpaTransactionManager(factory));
         context.register(Bank.class, BalsaAutoConfiguration.class);
@@ -869,9 +879,44 @@ class EntitiesUnderLockTest extends OneNodeTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @ExtendWith(OutputCaptureExtension.class)
+    void startupWarnsAboutArgumentsThatMayBeDetached(boolean isOpenInView, CapturedOutput log) {
+        application(context -> {
+                    context.getBeanFactory().registerSingleton("database", factory);
+                    if (isOpenInView) {
+                        context.registerBean("openEntityManagerInViewInterceptor", Object.class);
+                    }
+                })
+                .close();
+        assertThat(log)
+                .contains("Bank.later has @BalsaLock and takes the entity Account")
+                .doesNotContain("entity Booking", "not use Hibernate");
+        assertThat(log.getAll().contains("Bank.deposit has")).isEqualTo(!isOpenInView);
+    }
+
+    private static Object stub(Class<?> type) {
+        return ProxyFactory.getProxy(
+                type, (MethodInterceptor) call -> stub(call.getMethod().getReturnType()));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void withAnotherProviderStartupWarnsAndSecurityReadsUnderTheLock(CapturedOutput log) {
+        try (AnnotationConfigApplicationContext other = application(context -> {
+            context.setClassLoader(new FilteredClassLoader(Session.class));
+            context.getBeanFactory().registerSingleton("database", stub(EntityManagerFactoryInfo.class));
+        })) {
+            other.getBean(Bank.class).secured(CurrentLock::lease, () -> {});
+            assertThat(log).contains("'database' does not use Hibernate");
+        }
+    }
+
     @Test
     void aPropertyTurnsTheRefreshOff() {
-        try (AnnotationConfigApplicationContext plain = application("balsa.advice.refresh-entities=false")) {
+        try (AnnotationConfigApplicationContext plain =
+                application(TestPropertyValues.of("balsa.advice.refresh-entities=false")::applyTo)) {
             readStale();
             plain.getBean(Bank.class).locked(() -> assertThat(read().balance).isZero());
         }

@@ -6,7 +6,7 @@ import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Its entities are read before the lock: the account by the security expression, and the ledger by the controller. */
+/** Its entities are read before the lock: by the security expressions, and the account also by the controller. */
 @Service
 public class Deposits {
     private final EntityManager entities;
@@ -22,9 +22,11 @@ public class Deposits {
         entities.find(Account.class, id).balance++;
     }
 
+    @PreAuthorize("@teller.hasLedger(#id)")
     @BalsaLock(value = "ledger", ttl = "2m", waitAtMost = "2m")
     @Transactional
-    public void book(Ledger ledger) {
+    public void book(long id) {
+        Ledger ledger = entities.find(Ledger.class, id);
         ledger.total = new Ledger.Total(ledger.total.amount() + 1);
         ledger.entries.add(ledger.entries.size());
     }

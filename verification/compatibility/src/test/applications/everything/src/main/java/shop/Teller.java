@@ -17,11 +17,15 @@ public class Teller {
 
     @PostMapping("/deposits/{user}")
     void deposit(@PathVariable String user) {
-        deposits.deposit(2, user);
+        deposits.deposit(entities.find(Account.class, 2L).id, user);
     }
 
     @PostMapping("/bookings")
     void book() {
-        deposits.book(entities.find(Ledger.class, 1L));
+        deposits.book(1);
+    }
+
+    public boolean hasLedger(long id) {
+        return entities.find(Ledger.class, id) != null;
     }
 }

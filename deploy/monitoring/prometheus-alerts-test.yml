@@ -7,6 +7,7 @@ tests:
     input_series:
       - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
       - {series: 'balsa_process_pause_seconds_sum{cluster="c",node="n1"}', values: '0+0.1x80'}
+      - {series: 'balsa_health{cluster="c",node="n1",part="log"}', values: '0x80'}
       - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '9000000x80'}
       - {series: 'balsa_tls_certificate_ends_soon{cluster="c",node="n1"}', values: '0x80'}
       - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x80'}
@@ -56,6 +57,8 @@ tests:
       - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
       - {series: 'up{job="balsa",instance="k"}', values: '0x80'}
       - {series: 'balsa_process_pause_seconds_sum{cluster="c",node="n1"}', values: '0+3x80'}
+      - {series: 'balsa_health{cluster="c",node="n1",part="log"}', values: '2x80'}
+      - {series: 'balsa_health{cluster="c",node="n1",part="apply"}', values: '1x80'}
       - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '90000x80'}
       - {series: 'balsa_tls_certificate_ends_soon{cluster="c",node="n1"}', values: '1x80'}
       - {series: 'balsa_raft_leader_known{cluster="c",node="n1"}', values: '1x80'}
@@ -101,6 +104,8 @@ tests:
           - {labels: '{alertname="BalsaCertificateEnds"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSilent"}', value: 1}
           - {labels: '{alertname="BalsaMemberLags"}', value: 1}
+          - {labels: '{alertname="BalsaMemberIsSick"}', value: 1}
+          - {labels: '{alertname="BalsaMemberIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaNetworkIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaLeaderChangesOften"}', value: 1}
           - {labels: '{alertname="BalsaSyncIsSlow"}', value: 1}

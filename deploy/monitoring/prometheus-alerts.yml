@@ -38,6 +38,20 @@ groups:
         annotations:
           summary: "Member {{ $labels.member }} of cluster {{ $labels.cluster }} does not answer the leader"
           description: "The cluster survives fewer further failures. Start the node again, or replace it."
+      - alert: BalsaMemberIsSick
+        expr: balsa_health == 2
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} is hung, behind or corrupt ({{ $labels.part }})"
+          description: "It can't stand in for another node. balsa health and its log say what to do."
+      - alert: BalsaMemberIsSlow
+        expr: balsa_health == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} has a lasting warning ({{ $labels.part }})"
+          description: "It still counts as working. balsa health and its log say what to do."
       - alert: BalsaMemberLags
         expr: balsa_raft_follower_lag_entries > 10000 and balsa_raft_follower_silence_seconds <= 10
         for: 5m

@@ -17,6 +17,11 @@ public final class CutTransport extends ForwardingTransport {
     }
 
     @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        return isCut.test(to) || super.sendReport(to, report);
+    }
+
+    @Override
     public void send(Message message) {
         if (!isCut.test(message.to())) {
             super.send(message);

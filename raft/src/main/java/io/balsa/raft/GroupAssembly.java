@@ -3,10 +3,17 @@ package io.balsa.raft;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.Part;
+import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
@@ -21,6 +28,7 @@ final class GroupAssembly<M> {
     private final OpenParts parts;
     private final Replica<M> replica;
     private final String name;
+    private final Activities activities = new Activities();
 
     /**
      * @param group the name under which the other members know the group
@@ -44,10 +52,11 @@ final class GroupAssembly<M> {
         this.group = group;
         this.calls = parts.keep("calls", new GroupCalls(port, group));
         this.reads = new FunctionReads<>(replica.state());
-        this.leaders = new LeaderListeners(member, port.executor());
+        this.leaders = new LeaderListeners(
+                member, task -> port.executor().execute(() -> activities.run(Part.LISTENER, false, task)));
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
-        this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders);
+        this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders, activities);
         this.parts = parts;
         this.replica = replica;
     }
@@ -64,7 +73,7 @@ final class GroupAssembly<M> {
 
     /** Makes the group one of many: it sleeps while it is idle, and other threads save its votes. Call this before the node is built. */
     void shareHost(HostHeartbeats.Replica heartbeats, Executor hardStateThreads) {
-        machine.shareHost(heartbeats, hardStateThreads);
+        machine.shareHost(group, heartbeats, hardStateThreads);
     }
 
     RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {
@@ -87,14 +96,16 @@ final class GroupAssembly<M> {
             reads.runOn(parts.keep(
                     "reads",
                     new ConcurrentReads<>(
-                            description.id, replica.store().orElseThrow(), port.answers(), options.maxPendingReads())));
+                            description.id,
+                            read -> replica.store()
+                                    .orElseThrow()
+                                    .test(store -> activities.run(Part.READ, false, () -> read.accept(store))),
+                            port.answers(),
+                            options.maxPendingReads())));
         }
         LeaderPriorities.Member member =
                 parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
-        parts.keep("checks", port.states().eachSecond(() -> {
-            machine.warnIfSlow();
-            member.claimIfPreferred();
-        }));
+        parts.keep("checks", port.states().eachSecond(member::claimIfPreferred));
         peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
         port.clients().begin(group, serviceOf(node, options, peers));
         // The last part is closed first, so the commands in flight end while the node still runs.
@@ -104,6 +115,16 @@ final class GroupAssembly<M> {
                 name, node, facts, calls, reads, leaders, peers.versions(), description.requestTimeout, close);
     }
 
+    /** A follower whose validator hangs must still direct clients to the leader, which validates their commands itself. */
+    private RaftService unlessHung(RaftService validation, RaftNode node, RaftOptions options) {
+        long toleranceNanos = Vitals.toleranceNanos(options.electionTimeout());
+        return request -> request instanceof ClientRequest.Propose
+                        && activities.nanosIn(Part.VALIDATOR) >= toleranceNanos
+                        && node.status().role() != Role.LEADER
+                ? CompletableFuture.completedFuture(new ClientResponse.NotLeader(node.leader()))
+                : validation.submit(request);
+    }
+
     private RaftService serviceOf(RaftNode node, RaftOptions options, GroupPeers peers) {
         RaftService validated = description
                 .validator
@@ -111,9 +132,10 @@ final class GroupAssembly<M> {
                         "validator",
                         CommandValidation.before(
                                 node,
-                                command -> validator.accept(group, command),
+                                command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
                                 options,
                                 port.states().newSlot())))
+                .map(validation -> unlessHung(validation, node, options))
                 .orElse(node);
         return new GroupQueries<>(
                 validated,

@@ -293,6 +293,11 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         }
 
         @Override
+        public void onReport(NodeId peer, byte[] report) {
+            node.onReport(peer, report);
+        }
+
+        @Override
         public void onUnreachable(NodeId peer) {
             node.onUnreachable(peer);
         }

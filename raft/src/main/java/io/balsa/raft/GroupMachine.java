@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.health.Activities;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.CommandFailedException;
@@ -23,17 +24,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The application's state as its node sees it: on which threads it runs, and who is told of its progress and its failures. */
 final class GroupMachine implements HostedMachine {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
     private static final byte[] EMPTY = new byte[0];
-    private static final long SLOW_SECONDS = 1;
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;
     private final GroupDescription<?> description;
@@ -46,11 +41,11 @@ final class GroupMachine implements HostedMachine {
     private final Optional<HostedMachine> disk;
 
     private final StateThreads threads;
-    private final StateSlot applier;
+    private final Activities activities;
     private final LeaderListeners listeners;
     private Optional<HostHeartbeats.Replica> heartbeats = Optional.empty();
     private Executor hardStateThreads = Runnable::run;
-    private long warnedNanos = System.nanoTime() - QUIET_NANOS;
+    private String groupName = "";
 
     /** @param name the member in messages */
     GroupMachine(
@@ -59,7 +54,8 @@ final class GroupMachine implements HostedMachine {
             Replica<?> replica,
             FunctionReads<?> reads,
             StateThreads threads,
-            LeaderListeners listeners) {
+            LeaderListeners listeners,
+            Activities activities) {
         this.name = name;
         this.description = description;
         this.replica = replica;
@@ -68,7 +64,7 @@ final class GroupMachine implements HostedMachine {
         this.reads = reads;
         this.disk = replica.disk();
         this.threads = threads;
-        this.applier = threads.newSlot();
+        this.activities = activities;
         this.listeners = listeners;
     }
 
@@ -83,7 +79,7 @@ final class GroupMachine implements HostedMachine {
             @Override
             public TaskSlot slot(String task, TaskKind kind) {
                 if (kind == TaskKind.APPLY && !isQuick()) {
-                    return applier;
+                    return threads.newSlot();
                 }
                 // Writing a snapshot runs the application's code too.
                 return kind == TaskKind.BULK ? threads.newSlot() : ofNode.slot(task, kind);
@@ -91,22 +87,19 @@ final class GroupMachine implements HostedMachine {
         };
     }
 
-    /** Logs that the state is slow or blocked, at most once a minute. Called by one thread. */
-    void warnIfSlow() {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(applier.busyNanos());
-        if (seconds >= SLOW_SECONDS && System.nanoTime() - warnedNanos >= QUIET_NANOS) {
-            warnedNanos = System.nanoTime();
-            LOG.warn(
-                    "{}: the application's state has been busy for {} s, and the commands and reads of this member wait for it."
-                            + " A thread dump shows where, in a thread named balsa-state-{}",
-                    name,
-                    seconds,
-                    description.id);
-        }
+    @Override
+    public Activities activities() {
+        return activities;
+    }
+
+    @Override
+    public String groupName() {
+        return groupName;
     }
 
     /** Call this before the node is built. */
-    void shareHost(HostHeartbeats.Replica ofHost, Executor forHardState) {
+    void shareHost(String group, HostHeartbeats.Replica ofHost, Executor forHardState) {
+        groupName = group;
         hardStateThreads = forHardState;
         heartbeats = Optional.of(ofHost);
     }

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -55,7 +56,9 @@ final class GroupQueries<M> implements RaftService {
             if (request instanceof ClientRequest.Propose command) {
                 return next.submit(withoutPrivilege(command));
             }
-            return request instanceof ClientRequest.Read || request instanceof ClientRequest.Status
+            return request instanceof ClientRequest.Read
+                            || request instanceof ClientRequest.Status
+                            || HealthReport.isRequest(request)
                     ? GroupQueries.this.submit(request)
                     : CompletableFuture.completedFuture(
                             new ClientResponse.Denied(

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
     private static final String TOPIC = "group-leaders";
-    private static final int CLOSING = -1;
+    private static final int WANTS_NONE = -1;
 
     /** Commands wait during a transfer, and other hosts hand over at the same time, unaware of these. */
     private static final int MAX_TRANSFERS_PER_ROUND = 32;
@@ -65,7 +65,7 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
                 }
             }
         }
-        announce(own);
+        announce(priorities.hasSickLog() ? WANTS_NONE : own);
     }
 
     private void announce(int leaders) {
@@ -75,7 +75,7 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
 
     @Override
     public void received(NodeId from, byte[] bytes) {
-        int leaders = bytes.length >= Integer.BYTES ? ByteBuffer.wrap(bytes).getInt() : CLOSING;
+        int leaders = bytes.length >= Integer.BYTES ? ByteBuffer.wrap(bytes).getInt() : WANTS_NONE;
         announced.compute(from, (host, before) -> leaders < 0 ? null : leaders);
     }
 
@@ -93,6 +93,6 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        announce(CLOSING);
+        announce(WANTS_NONE);
     }
 }

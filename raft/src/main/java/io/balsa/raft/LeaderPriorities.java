@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
@@ -64,6 +65,13 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         return groups.values().stream()
                 .filter(member -> member.node.leader().map(LeaderHint::id).equals(Optional.of(member.node.id())))
                 .toList();
+    }
+
+    /** Whether a group finds fault with this host's log, which its idle groups share without noticing. */
+    boolean hasSickLog() {
+        return groups.values().stream()
+                .flatMap(member -> member.node.health().findingsOf(member.node.id()).stream())
+                .anyMatch(finding -> finding.part().equals(Part.LOG.label()));
     }
 
     /** An earlier version announces none, and counts with the default. */
@@ -176,7 +184,8 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         void handOverTo(NodeId follower) {
             retryNanos = System.nanoTime() + BACKOFF_NANOS;
             CompletableFuture<?> unused = transferTo(follower).thenAccept(response -> {
-                if (response instanceof ClientResponse.Done) {
+                // No command has waited for a transfer that was rejected.
+                if (response instanceof ClientResponse.Done || response instanceof ClientResponse.Refused) {
                     retryNanos = System.nanoTime();
                 }
             });
@@ -194,12 +203,13 @@ final class LeaderPriorities implements MemberMessages.Receiver {
             return node.submit(new ClientRequest.TransferLeadership(Optional.of(voter)));
         }
 
-        /** Hands over to the preferred voter. Among equals, or if this fails, the node chooses the one with the longest log. */
+        /** Hands over to the preferred voter. Among equals, or if this fails, the node chooses the healthiest. */
         @Override
         public void close() {
             isClosed = true;
             groups.remove(group, this);
             List<MemberProgress> voters = successors()
+                    .filter(voter -> node.health().findingsOf(voter.id()).isEmpty())
                     .sorted(Comparator.<MemberProgress>comparingInt(voter -> priorityOf(voter.id()))
                             .thenComparingLong(MemberProgress::matchIndex)
                             .reversed())

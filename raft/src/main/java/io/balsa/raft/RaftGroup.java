@@ -16,6 +16,7 @@ import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
@@ -260,6 +261,11 @@ public final class RaftGroup<M> implements AutoCloseable {
     /** The status of this member and of the group, as this member knows it. */
     public NodeStatus status() {
         return node.status();
+    }
+
+    /** How well this member keeps up, and which members are slow, hung or corrupt. Does not wait, even while this member hangs. */
+    public Health health() {
+        return node.health();
     }
 
     /**

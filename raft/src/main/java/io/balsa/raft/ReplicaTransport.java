@@ -93,6 +93,11 @@ final class ReplicaTransport extends ForwardingTransport implements Transport.Re
     }
 
     @Override
+    public void onReport(NodeId peer, byte[] report) {
+        node.onReport(replicaOn(peer), report);
+    }
+
+    @Override
     public void onDamage(InvariantViolation damage) {
         node.onDamage(damage);
     }

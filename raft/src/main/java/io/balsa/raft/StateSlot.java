@@ -27,7 +27,6 @@ final class StateSlot implements TaskSlot {
     private volatile Task task;
     private volatile boolean stopping;
     private volatile Thread current;
-    private volatile long turnBeganNanos;
 
     // Used by one thread at a time.
     private Consumer<Throwable> onFailure;
@@ -69,15 +68,9 @@ final class StateSlot implements TaskSlot {
         return current == Thread.currentThread();
     }
 
-    /** For how long the current turn has been running; 0 between turns. */
-    long busyNanos() {
-        return current == null ? 0 : System.nanoTime() - turnBeganNanos;
-    }
-
     private void giveTurns() {
         do {
             stage.getAndSet(Stage.RUNNING);
-            turnBeganNanos = System.nanoTime();
             current = Thread.currentThread();
             // An interrupt that other code left behind would close the files of this task.
             boolean unused = Thread.interrupted();

@@ -37,6 +37,7 @@ class ArchitectureTest {
     private static final String PORT = ROOT + ".port";
     private static final String THREADS = ROOT + ".threads";
     private static final String HOSTED = ROOT + ".hosted";
+    private static final String HEALTH = ROOT + ".health";
     private static final String SESSIONS = ROOT + ".sessions";
     private static final String NODE = ROOT + ".node";
     private static final String CLIENT = ROOT + ".client";
@@ -99,10 +100,13 @@ class ArchitectureTest {
     static final ArchRule THREADS_KNOW_ONLY_PORT = ours(THREADS, PORT, THREADS);
 
     @ArchTest
-    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, THREADS, HOSTED, SESSIONS, NODE);
+    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, SESSIONS, NODE);
 
     @ArchTest
-    static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, THREADS, HOSTED);
+    static final ArchRule HEALTH_KNOWS_NO_NODE = ours(HEALTH, CORE, PORT, HEALTH);
+
+    @ArchTest
+    static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, HEALTH, THREADS, HOSTED);
 
     @ArchTest
     static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEAP, SESSIONS, CLIENT);
@@ -132,7 +136,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE =
-            ours(NETWORK, CORE, PORT, ADAPTER, STORAGE, PROTO, TLS, HEAP, NETWORK);
+            ours(NETWORK, CORE, PORT, HEALTH, ADAPTER, STORAGE, PROTO, TLS, HEAP, NETWORK);
 
     @ArchTest
     static final ArchRule MEMORY_KNOWS_NO_NETWORK = ours(MEMORY, CORE, PORT, STORAGE, MEMORY);

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.health.FindingLog;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
@@ -72,7 +73,7 @@ class SlowStateTest extends GroupFixture {
             }
         };
         appender.start();
-        Logger log = (Logger) LoggerFactory.getLogger(GroupMachine.class);
+        Logger log = (Logger) LoggerFactory.getLogger(FindingLog.class);
         log.addAppender(appender);
         open.add(() -> log.detachAppender(appender));
         RaftGroups host = members.addTo(RaftGroups.builder("n1")).inMemory().open();
@@ -85,8 +86,7 @@ class SlowStateTest extends GroupFixture {
                     host.start("blocked" + i, () -> blocked).propose(command("tea=3"));
         }
         await(() -> warnings.stream()
-                .anyMatch(
-                        line -> line.startsWith("group 'blocked0' of node n1: the application's state has been busy")));
+                .anyMatch(line -> line.startsWith("group 'blocked0': node n1 has been applying commands for")));
         get(propose(host.start("other", Words::new), "tea=3"));
     }
 

@@ -58,7 +58,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
     private volatile Signal wakeup = () -> {};
     private Set<NodeId> tooOld = Set.of();
     private long intervalNanos = MAX_INTERVAL_NANOS;
-    private long sentNanos;
+    private volatile long sentNanos;
 
     /** The time up to {@link #sentNanos}, without pauses. */
     private long listenedNanos;
@@ -252,7 +252,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
         private long timeoutNanos;
         private long claim;
         private volatile boolean hasClaim;
-        private boolean isAsleep;
+        private volatile boolean isAsleep;
         private long heardNanos;
         private volatile long silentNanos;
         private volatile boolean isDisturbed;
@@ -336,6 +336,11 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
                 hasChanged = true;
                 isAsleep = false;
             }
+        }
+
+        /** A number that changes with each heartbeat that the host sends for this replica. From any thread. */
+        public long pulse() {
+            return isAsleep && !isDisturbed ? sentNanos : 0;
         }
 
         /** For how long, of its last sleep, no partner has vouched for this replica. */

@@ -3,6 +3,7 @@ package io.balsa.raft.hosted;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.health.Activities;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
@@ -16,6 +17,16 @@ public interface HostedMachine extends StateMachine {
     /** The threads of the node's tasks, given those that it would have otherwise. */
     default TaskRunner threads(TaskRunner ofNode) {
         return ofNode;
+    }
+
+    /** The application's calls in progress, to which the node adds its own. Called once. */
+    default Activities activities() {
+        return new Activities();
+    }
+
+    /** The name of the group in the log output; empty for a group that has its process for itself. */
+    default String groupName() {
+        return "";
     }
 
     /** Lets the node sleep while its group is idle. Empty for a group that has its process for itself. */

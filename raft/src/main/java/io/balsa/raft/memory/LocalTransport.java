@@ -61,6 +61,16 @@ public final class LocalTransport implements Transport {
     }
 
     @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        LocalTransport peer = network.find(to);
+        if (peer == null || peer.closed || network.find(self) != this) {
+            return false;
+        }
+        peer.receiver.get().onReport(self, report);
+        return true;
+    }
+
+    @Override
     public void send(Message message) {
         LocalTransport to = network.find(message.to());
         AtomicBoolean reported = reported(message.to());

@@ -45,6 +45,7 @@ public final class MovableClock implements Clock {
     }
 
     /** Whether the machine stands still. */
+    @Override
     public boolean isStopped() {
         return isStopped;
     }

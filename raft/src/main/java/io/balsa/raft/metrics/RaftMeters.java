@@ -2,9 +2,11 @@ package io.balsa.raft.metrics;
 
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.NodeFigures;
 import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.tls.TlsContext;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -23,6 +25,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -91,6 +94,7 @@ public final class RaftMeters implements AutoCloseable {
         bindLeadership();
         bindMembers();
         bindLog();
+        bindHealth();
         bindProcess(tls);
         for (int kind = 0; kind < node.figures().requests().size(); kind++) {
             bindRequests(kind, rejected);
@@ -205,6 +209,31 @@ public final class RaftMeters implements AutoCloseable {
                 .register(registry);
         meters.add(syncs);
         node.onSync(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
+    }
+
+    private void bindHealth() {
+        lag(Part.LOG, Health::logLag);
+        lag(Part.APPLY, Health::stateLag);
+        for (Part part : Part.values()) {
+            gauge(
+                    "balsa.health",
+                    "0 if this part of the node is well, 1 for a warning, and 2 for a problem",
+                    null,
+                    tags.and("part", part.label()),
+                    own -> own.health().findingsOf(own.id()).stream()
+                            .filter(finding -> finding.part().equals(part.label()))
+                            .mapToInt(finding -> finding.isProblem() ? 2 : 1)
+                            .sum());
+        }
+    }
+
+    private void lag(Part part, Function<Health, Duration> lag) {
+        gauge(
+                "balsa.raft.lag",
+                "How long entries have recently waited for the node's disk, or for its state",
+                "seconds",
+                tags.and("part", part.label()),
+                own -> lag.apply(own.health()).toMillis() / MILLIS_PER_SECOND);
     }
 
     private void bindProcess(Optional<TlsContext> tls) {

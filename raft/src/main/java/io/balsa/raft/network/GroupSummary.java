@@ -2,8 +2,10 @@ package io.balsa.raft.network;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.proto.GroupList;
@@ -64,7 +66,10 @@ public record GroupSummary(
         List<CompletableFuture<GroupList.Group>> all = groups.entrySet().stream()
                 .map(group -> group.getValue()
                         .submit(new ClientRequest.Status())
-                        .thenApply(response -> summarize(group.getKey(), response)))
+                        .thenCombine(
+                                HealthReport.ask(group.getValue()),
+                                (response, findings) ->
+                                        summarize(group.getKey(), response, findings.orElse(List.of()))))
                 .toList();
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> {
             GroupList.Builder list = GroupList.newBuilder();
@@ -73,7 +78,7 @@ public record GroupSummary(
         });
     }
 
-    private static GroupList.Group summarize(String name, ClientResponse response) {
+    private static GroupList.Group summarize(String name, ClientResponse response, List<Health.Finding> findings) {
         GroupList.Group.Builder group = GroupList.Group.newBuilder().setName(name);
         if (!(response instanceof ClientResponse.Status answered)) {
             return group.setProblem(
@@ -84,6 +89,10 @@ public record GroupSummary(
         }
         NodeStatus status = answered.status();
         status.leader().ifPresent(leader -> group.setLeader(leader.id().toString()));
+        findings.stream()
+                .filter(finding -> finding.isProblem() && finding.member().equals(status.id()))
+                .findFirst()
+                .ifPresent(problem -> group.setProblem(problem.detail()));
         status.exclusion().ifPresent(why -> group.setProblem(why.detail()));
         return group.setTerm(status.term())
                 .setAppliedIndex(status.lastApplied())

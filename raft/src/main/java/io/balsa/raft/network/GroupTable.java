@@ -74,6 +74,13 @@ final class GroupTable implements Introductions.Groups {
         return unknown.dropped();
     }
 
+    void deliverReport(String name, NodeId peer, byte[] report) {
+        NettyGroupTransport group = started.get(name);
+        if (group != null) {
+            group.deliverReport(peer, report);
+        }
+    }
+
     void damaged(String name, InvariantViolation damage) {
         NettyGroupTransport group = started.get(name);
         if (group != null) {

@@ -62,6 +62,11 @@ final class NettyGroupTransport implements Transport, Identification {
     }
 
     @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        return !closed && all.sendReport(name, to, report);
+    }
+
+    @Override
     public void send(Message message) {
         if (!closed && !ignored.contains(message.to()) && !isTooOld(message.to())) {
             all.send(this, message);
@@ -129,6 +134,12 @@ final class NettyGroupTransport implements Transport, Identification {
     void deliver(Message message) {
         if (!closed && !ignored.contains(message.from())) {
             receiver.onMessage(message);
+        }
+    }
+
+    void deliverReport(NodeId peer, byte[] report) {
+        if (!closed) {
+            receiver.onReport(peer, report);
         }
     }
 

@@ -41,6 +41,9 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     /** The name of the group of a process that has only one. */
     static final String ONLY_GROUP = "";
 
+    /** The prefix of the member messages with health reports; the group follows. Earlier versions ignore them. */
+    static final String REPORT_TOPIC = "health/";
+
     private final NodeIdentity self;
     private final TransportLimits limits;
     private final NetworkThreads threads;
@@ -217,6 +220,10 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
             connections.connectTo(receiver);
             connections.send(receiver, group.name(), message);
         }
+    }
+
+    boolean sendReport(String group, NodeId to, byte[] report) {
+        return memberMessages().send(REPORT_TOPIC + group, hostOf(to), report);
     }
 
     @Override

@@ -86,6 +86,11 @@ public final class NettyTransport extends NettyGroupTransports implements Transp
     }
 
     @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        return group.sendReport(to, report);
+    }
+
+    @Override
     public void send(Message message) {
         group.send(message);
     }

@@ -249,7 +249,12 @@ final class PeerConnections {
 
         @Override
         public void onMemberMessage(PeerFrame.MemberMessage message) {
-            memberMessages.arrived(peer, message);
+            if (message.getTopic().startsWith(NettyGroupTransports.REPORT_TOPIC)) {
+                String group = message.getTopic().substring(NettyGroupTransports.REPORT_TOPIC.length());
+                groups.deliverReport(group, peer, message.getData().toByteArray());
+            } else {
+                memberMessages.arrived(peer, message);
+            }
         }
     }
 

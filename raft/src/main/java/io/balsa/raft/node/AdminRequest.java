@@ -29,8 +29,12 @@ final class AdminRequest extends Request {
         return checkedTerm == term;
     }
 
-    /** The request as the core takes it. */
-    Input input(long requestId) {
+    ClientRequest request() {
+        return request;
+    }
+
+    /** A request as the core takes it. */
+    static Input input(ClientRequest request, long requestId) {
         return request instanceof ClientRequest.ChangeMembership change
                 ? new Input.ChangeMembership(requestId, change.change())
                 : new Input.TransferLeadership(requestId, ((ClientRequest.TransferLeadership) request).target());

@@ -23,6 +23,7 @@ final class Admission {
     /** A request holds no data while it waits. {@link SnapshotParts} limits the size of the responses. */
     private static final int MAX_PENDING_PARTS = 256;
 
+    private static final int RUNS_PER_BACKLOG = 4;
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_READ_MILLIS = TimeUnit.HOURS.toMillis(1);
 
@@ -102,6 +103,11 @@ final class Admission {
         return List.of(proposals.figures("command"), reads.figures("read"), administration.figures("administration"));
     }
 
+    /** Ends the reads and watches that wait here, so that their clients ask another member. A query that runs must not run there again. */
+    void redirectReads(String reason) {
+        reads.abandon(read -> !((ReadRequest) read).isRunning(), reason);
+    }
+
     /** Refuses further requests, and answers all that are under way. */
     void close(String reason) {
         administration.close(reason);
@@ -128,9 +134,12 @@ final class Admission {
     private int endOfRun(List<ClientRequest.Propose> commands, int from) {
         boolean isUpkeep = commands.get(from).isUpkeep();
         int maxBytes = options.maxCommandBytes();
+        // A run is accepted as a whole, so it must be short beside what may wait for the state.
+        int maxLength = applier.maxBacklog() / RUNS_PER_BACKLOG;
         for (int i = from; i < commands.size(); i++) {
             ClientRequest.Propose command = commands.get(i);
-            if (command.isUpkeep() != isUpkeep
+            if (i - from >= maxLength
+                    || command.isUpkeep() != isUpkeep
                     || command.trace() != RequestTrace.NONE
                     || command.command().length > maxBytes) {
                 return i;

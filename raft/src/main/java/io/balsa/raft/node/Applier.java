@@ -3,6 +3,8 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -79,6 +81,8 @@ final class Applier implements Task {
     private final StateMachineGate gate = new StateMachineGate();
 
     private final StateReads reads;
+    private final Activities activities;
+    private final ApplyCost cost = new ApplyCost();
 
     /** How many snapshots in the queue wait to be restored. */
     private final AtomicInteger restoring = new AtomicInteger();
@@ -131,7 +135,8 @@ final class Applier implements Task {
         this.wakeup = wakeup;
         this.driver = driver;
         this.appliedNanos = clock.nanoTime();
-        this.reads = new StateReads(stateMachine, clock, this::lastApplied);
+        this.activities = hosted == null ? new Activities() : hosted.activities();
+        this.reads = new StateReads(stateMachine, clock, this::lastApplied, activities);
         this.nextDeadlineMillis = stateMachine.nextDeadlineMillis();
         tellMembers();
     }
@@ -240,6 +245,28 @@ final class Applier implements Task {
         return lastApplied;
     }
 
+    /** Up to which of the committed entries only the state is needed. A store also waits for the log. */
+    long applicable(long commitIndex) {
+        return isOnDisk ? Math.min(commitIndex, persistedIndex) : commitIndex;
+    }
+
+    boolean allowsConcurrentReads() {
+        return allowsConcurrentReads;
+    }
+
+    boolean hasQueuedWork() {
+        return !queue.isEmpty();
+    }
+
+    /** See {@link ApplyCost}. */
+    int maxBacklog() {
+        return cost.maxBacklog();
+    }
+
+    Activities activities() {
+        return activities;
+    }
+
     /** For how long no entry has been applied, and the replicated clock has stood still. */
     Duration idle() {
         return Duration.ofNanos(clock.nanosSince(appliedNanos));
@@ -273,7 +300,7 @@ final class Applier implements Task {
         boolean applied = false;
         reads.beginTurn();
         if (snapshots.isDue()) {
-            snapshots.cut(stateMachine, clock);
+            activities.run(Part.SNAPSHOT, true, () -> snapshots.cut(stateMachine, clock));
             work++;
         }
         boolean hasEntries = !unapplied.isEmpty() && !waitsForLog();
@@ -424,7 +451,16 @@ final class Applier implements Task {
         }
         appliedNanos = clock.nanoTime();
         List<LogEntry> some = unapplied.subList(0, Math.min(unapplied.size(), MAX_ENTRIES_PER_TURN));
-        int count = isOnDisk ? applyBatch(some) : applyUntilSnapshot(some);
+        Activities.Call call = activities.begin(Part.APPLY, true);
+        int count;
+        try {
+            count = isOnDisk ? applyBatch(some) : applyUntilSnapshot(some);
+        } finally {
+            call.end();
+        }
+        if (hosted != null && count > 0) {
+            cost.applied(count, clock.nanoTime() - appliedNanos);
+        }
         unapplied = count == unapplied.size() ? List.of() : unapplied.subList(count, unapplied.size());
     }
 
@@ -483,7 +519,7 @@ final class Applier implements Task {
 
     /** The state machine asks parked reads again after it was restored. */
     private void restoreNow(ReceivedSnapshot snapshot) {
-        snapshot.restore(stateMachine);
+        activities.run(Part.RESTORE, true, () -> snapshot.restore(stateMachine));
         appliedNanos = clock.nanoTime();
         publish(snapshot.metadata().index());
         snapshots.restored(snapshot.metadata());

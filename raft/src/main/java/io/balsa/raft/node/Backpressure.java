@@ -62,6 +62,15 @@ final class Backpressure {
         return retainsMuch || awaitsSnapshot(0) ? SNAPSHOT_IS_BEHIND : Optional.empty();
     }
 
+    boolean writesSnapshot() {
+        return snapshotWriter.isPresent() && snapshotWriter.get().isBusy();
+    }
+
+    /** Whether this member would reject commands as a leader, until its snapshot is written. */
+    boolean isHeldBySnapshot() {
+        return writesSnapshot() && (snapshotWriter.orElseThrow().retainsMuch() || awaitsSnapshot(0));
+    }
+
     /**
      * Whether a message must be ignored, since its entries must wait for a snapshot. A response would make the leader send them again at
      * once, for as long as the snapshot takes. Without one, its heartbeats pace the retries.

@@ -6,6 +6,8 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,7 +34,16 @@ final class DriverRequests {
     /** The same as in the core, which delays entries too. */
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(CoreOptions.USUAL_GATHERING_MILLIS);
 
+    private static final Optional<ClientResponse> STATE_IS_BEHIND = Optional.of(new ClientResponse.Busy(
+            "commands arrive faster than the application's state applies them; send fewer, or make it faster"));
+
+    /** An administrator's request that waits for reports of the followers. */
+    private record Held(AdminRequest request, long appliedIndex, long sinceNanos) {}
+
     private final RaftCore core;
+    private final Applier applier;
+    private final DriverHealth health;
+    private final List<Held> held = new ArrayList<>();
     private final Clock clock;
     private final Backpressure backpressure;
     private final Supplier<ClientResponse> notLeader;
@@ -45,7 +56,13 @@ final class DriverRequests {
     private final ReadBatcher reads;
 
     /** @param notLeader makes the answer to requests that need the leader */
-    DriverRequests(RaftDriver.Parts parts, Backpressure backpressure, Supplier<ClientResponse> notLeader) {
+    DriverRequests(
+            RaftDriver.Parts parts,
+            Backpressure backpressure,
+            DriverHealth health,
+            Supplier<ClientResponse> notLeader) {
+        this.applier = parts.applier();
+        this.health = health;
         this.core = parts.core();
         this.clock = parts.clock();
         this.backpressure = backpressure;
@@ -75,7 +92,7 @@ final class DriverRequests {
                 continue;
             }
             if (request instanceof Proposal proposal) {
-                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : backpressure.rejection();
+                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : rejection();
                 if (rejection.isPresent()) {
                     proposal.answer(rejection.get());
                 } else {
@@ -83,23 +100,47 @@ final class DriverRequests {
                 }
                 continue;
             }
-            AdminRequest administration = (AdminRequest) request;
-            if (core.role() == Role.LEADER && !administration.isCheckedIn(core.term())) {
-                // It came before this election, so it was not compared with what the transport knows in this term.
-                request.answer(notLeader.get());
-                continue;
+            Held administration = new Held((AdminRequest) request, applier.lastApplied(), now);
+            if (!administer(administration, now)) {
+                held.add(administration);
             }
-            if (!request.handOver()) {
-                continue;
-            }
-            proposals.propose(now);
-            long requestId = ++lastRequestId.value;
-            handedOver.put(requestId, request);
-            core.step(administration.input(requestId));
+        }
+        if (!held.isEmpty()) {
+            held.removeIf(administration -> administration.sinceNanos != now && administer(administration, now));
         }
         proposals.proposeWhenGathered(now);
         reads.ask(tick);
         return work;
+    }
+
+    /** Only a leader is busy. A client that heard this from a follower would keep retrying there. */
+    private Optional<ClientResponse> rejection() {
+        if (core.role() != Role.LEADER) {
+            return Optional.empty();
+        }
+        long backlog = core.lastIndex() + proposals.waitingCommands() - applier.lastApplied();
+        return backlog >= applier.maxBacklog() ? STATE_IS_BEHIND : backpressure.rejection();
+    }
+
+    /** Returns false if the request must wait. */
+    private boolean administer(Held administration, long now) {
+        AdminRequest request = administration.request;
+        if (core.role() == Role.LEADER && !request.isCheckedIn(core.term())) {
+            // It came before this election, so it was not compared with what the transport knows in this term.
+            request.answer(notLeader.get());
+            return true;
+        }
+        Succession.Verdict verdict =
+                health.judge(request.request(), administration.appliedIndex, now - administration.sinceNanos);
+        if (verdict instanceof Succession.Reject reject) {
+            request.answer(new ClientResponse.Refused(true, reject.reason()));
+        } else if (verdict instanceof Succession.Proceed proceed && request.handOver()) {
+            proposals.propose(now);
+            long requestId = ++lastRequestId.value;
+            handedOver.put(requestId, request);
+            core.step(AdminRequest.input(proceed.request(), requestId));
+        }
+        return !(verdict instanceof Succession.Wait);
     }
 
     /** Notes the proposals that the core has appended, and answers the requests that it has refused or ended. */
@@ -120,11 +161,12 @@ final class DriverRequests {
 
     /** Whether a read or an administrator's request waits for the core. */
     boolean isAnyInCore() {
-        return !handedOver.isEmpty() || !reads.isEmpty();
+        return !handedOver.isEmpty() || !held.isEmpty() || !reads.isEmpty();
     }
 
     long nanosUntilGathered(long nowNanos) {
-        return proposals.nanosUntilGathered(nowNanos);
+        return Math.min(
+                proposals.nanosUntilGathered(nowNanos), held.isEmpty() ? Long.MAX_VALUE : DriverHealth.POLL_NANOS);
     }
 
     void observeTraced() {

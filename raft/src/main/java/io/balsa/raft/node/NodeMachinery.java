@@ -7,9 +7,13 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.Part;
+import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LeaderHint;
@@ -41,9 +45,11 @@ final class NodeMachinery {
     final RoleAnnouncer announcer;
     final LogWriter logWriter;
     final LeaderHistory leaders;
+    final NodeHealth health;
 
     private final NodeDescription node;
     private final TaskRunner runner;
+    private final DriverWatch watch;
     private final MemoryLimits limits;
     private final Optional<SnapshotMetadata> restored;
     private final Configuration initialMembers;
@@ -98,7 +104,13 @@ final class NodeMachinery {
         transfer.ifPresent(present -> node.snapshotBudget.ifPresent(present::shareWith));
         applier = tasks.add(slot("apply", TaskKind.APPLY), slot -> newApplier(proposals, slot, driverSlot));
         snapshotWriter.ifPresent(writer -> writer.requests().takeBy(applier::takeSnapshot));
-        announcer = new RoleAnnouncer(node.id, node.roleListener, node.executor);
+        Activities activities = applier.activities();
+        announcer = new RoleAnnouncer(
+                node.id,
+                change -> activities.run(Part.LISTENER, false, () -> node.roleListener.onRoleChange(change)),
+                node.executor);
+        watch = new DriverWatch(options.electionTimeout(), announcer::announce);
+        Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, this::conditions);
         leaders = new LeaderHistory(node.clock);
         membership = new MembershipWatch(node.id, node.clusterId, founding(), onExcluded, node.memberCommands);
         // A server that joins founds no group after the loss of its data either, as long as its caller lets it join.
@@ -121,7 +133,9 @@ final class NodeMachinery {
                 node.clock,
                 lease,
                 membership,
-                hosted == null ? Optional.empty() : hosted.heartbeats());
+                hosted == null ? Optional.empty() : hosted.heartbeats(),
+                vitals,
+                watch);
         driver = tasks.add(
                 driverSlot,
                 slot -> new RaftDriver(
@@ -132,9 +146,17 @@ final class NodeMachinery {
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
+        health = new NodeHealth(parts, driver, admission, hosted == null ? "" : hosted.groupName());
         MissingMembers missing =
                 new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
-        readiness = new Readiness(node.id, node.clock, life, membership, missing::describe, admission::confirm);
+        readiness = new Readiness(
+                node.id,
+                node.clock,
+                life,
+                membership,
+                () -> health.obstacle().orElseGet(missing::describe),
+                () -> vitals.lagProblem().isPresent(),
+                admission::confirm);
         membership.observe(driver.observed().configuration(), false);
         membership.onChange(driverSlot::signal);
         node.memory.ifPresent(budget -> measure(budget, transfer));
@@ -149,7 +171,11 @@ final class NodeMachinery {
 
     private void announce(Ready.RoleChange change) {
         leaders.note(change);
-        announcer.announce(change);
+        watch.announce(change);
+    }
+
+    private List<Health.Finding> conditions() {
+        return List.of();
     }
 
     private TaskSlot slot(String role, TaskKind kind) {

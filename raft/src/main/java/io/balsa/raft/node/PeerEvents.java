@@ -28,6 +28,11 @@ final class PeerEvents implements Transport.Receiver {
     }
 
     @Override
+    public void onReport(NodeId peer, byte[] report) {
+        driver.report(peer, report);
+    }
+
+    @Override
     public void onDamage(InvariantViolation damage) {
         onFailure.accept(damage);
     }

@@ -72,6 +72,10 @@ final class ProposalBatcher {
         waitingBytes += proposal.bytes();
     }
 
+    int waitingCommands() {
+        return waitingCommands;
+    }
+
     /** Proposes the batch, unless it should wait for more. */
     void proposeWhenGathered(long nowNanos) {
         delay.observe(core.lastIndex() - core.commitIndex(), waitingCommands, nowNanos);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides when the driver of an idle group ignores the core's timers, and relies on {@link HostHeartbeats} instead. Every turn ends the sleep.
@@ -31,6 +32,8 @@ final class Quiescence {
     private final DriverTime time;
     private final HostHeartbeats.Replica replica;
     private final long timeoutMillis;
+    /** Whether the health of the members needs no more watching. */
+    private final BooleanSupplier isAtRest;
 
     /** When each absent follower was last heard. The core does not count its silence during a sleep. */
     private final Map<NodeId, Long> absentSinceNanos = new ConcurrentHashMap<>();
@@ -46,7 +49,9 @@ final class Quiescence {
             DriverTime time,
             HostHeartbeats.Replica replica,
             Duration electionTimeout,
-            Signal driver) {
+            Signal driver,
+            BooleanSupplier isAtRest) {
+        this.isAtRest = isAtRest;
         this.self = self;
         this.core = core;
         this.time = time;
@@ -80,6 +85,10 @@ final class Quiescence {
         }
     }
 
+    boolean isAsleep() {
+        return isAsleep;
+    }
+
     /** Called before each tick. Returns whether the driver has slept. */
     boolean wake() {
         if (!isAsleep) {
@@ -104,7 +113,8 @@ final class Quiescence {
                 && core.commitIndex() == lastIndex
                 && core.persistedIndex() == lastIndex
                 && !core.configuration().isJoint()
-                && !core.isInDoubt();
+                && !core.isInDoubt()
+                && isAtRest.getAsBoolean();
         if (isIdle && core.role() == Role.LEADER) {
             isAsleep = claimAsLeader();
         } else if (isIdle && core.leader().isPresent() && isRecent(millis(time.awakeNanos() - leaderHeardNanos))) {

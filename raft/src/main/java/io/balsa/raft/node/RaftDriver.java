@@ -10,6 +10,8 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -43,7 +45,20 @@ final class RaftDriver implements Task {
             long snapshotIndex,
             long firstIndex,
             long lastIndex,
-            boolean removed) {}
+            boolean removed) {
+        Observed withoutLeader() {
+            return new Observed(
+                    Role.FOLLOWER,
+                    term,
+                    Optional.empty(),
+                    configuration,
+                    commitIndex,
+                    snapshotIndex,
+                    firstIndex,
+                    lastIndex,
+                    removed);
+        }
+    }
 
     private sealed interface PeerEvent {
         /** The size that counts while it waits. */
@@ -54,6 +69,8 @@ final class RaftDriver implements Task {
 
     private record Unreachable(NodeId peer, long bytes) implements PeerEvent {}
 
+    private record Reported(NodeId peer, HealthReport report, long bytes) implements PeerEvent {}
+
     private static final int MAX_EVENTS_PER_TURN = 1024;
     private static final int MESSAGE_OVERHEAD_BYTES = 128;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
@@ -63,9 +80,6 @@ final class RaftDriver implements Task {
 
     /** The least time between clock entries, if the state machine does not remove a deadline that has passed. */
     private static final long CLOCK_ENTRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    /** How many election timeouts a leader's disk may hang before it lets others lead. */
-    private static final int DISK_TIMEOUTS = 4;
 
     private final NodeId self;
     private final RaftCore core;
@@ -92,7 +106,8 @@ final class RaftDriver implements Task {
     private final DriverTime time;
     private final DurationListeners pauses = new DurationListeners("pauses of the process");
     private final PromiseRecord promise;
-    private final DiskWatch disk;
+    private final DriverHealth health;
+    private final DriverWatch watch;
 
     /** Null for a node that never sleeps. */
     private final Quiescence quiescence;
@@ -133,7 +148,9 @@ final class RaftDriver implements Task {
             Clock clock,
             ReadLease lease,
             MembershipWatch membership,
-            Optional<HostHeartbeats.Replica> heartbeats) {}
+            Optional<HostHeartbeats.Replica> heartbeats,
+            Vitals vitals,
+            DriverWatch watch) {}
 
     /**
      * @param wakeup signals this task
@@ -168,12 +185,14 @@ final class RaftDriver implements Task {
         this.time = new DriverTime(clock, options.electionTimeout().toMillis());
         this.promise =
                 new PromiseRecord(parts.hardStates(), options.electionTimeout().toMillis());
-        this.disk = new DiskWatch(options.electionTimeout().toNanos() * DISK_TIMEOUTS);
+        this.health = new DriverHealth(parts, backpressure, time, options.electionTimeout());
+        this.watch = parts.watch();
         this.quiescence = parts.heartbeats()
-                .map(replica -> new Quiescence(self, core, time, replica, options.electionTimeout(), wakeup))
+                .map(replica ->
+                        new Quiescence(self, core, time, replica, options.electionTimeout(), wakeup, health::isAtRest))
                 .orElse(null);
         this.observed = observe();
-        this.clients = new DriverRequests(parts, backpressure, notLeader);
+        this.clients = new DriverRequests(parts, backpressure, health, notLeader);
         this.clockEntryNanos = clock.nanoTime() - CLOCK_ENTRY_NANOS;
         this.addressesNanos = clock.nanoTime();
     }
@@ -201,6 +220,13 @@ final class RaftDriver implements Task {
         }
     }
 
+    /** Takes the health report of a peer. May be dropped. From any thread. */
+    void report(NodeId peer, byte[] bytes) {
+        HealthReport.decode(bytes)
+                .ifPresent(report ->
+                        peers.offer(new Reported(peer, report, MESSAGE_OVERHEAD_BYTES + (long) bytes.length)));
+    }
+
     /** Takes a proposal, a linearizable read or an administrator's request. From any thread. */
     void request(Request request) {
         if (quiescence != null) {
@@ -214,12 +240,20 @@ final class RaftDriver implements Task {
         return hardStates;
     }
 
+    DriverHealth health() {
+        return health;
+    }
+
     Observed observed() {
-        return observed;
+        return watch.isDeposed() ? observed.withoutLeader() : observed;
     }
 
     /** The progress of the followers, up to 100 ms old; empty unless this server leads. */
     List<MemberProgress> progress() {
+        if (watch.isDeposed()) {
+            return List.of();
+        }
+
         return quiescence == null ? progress : quiescence.withWholeSilence(progress, clock.nanoTime());
     }
 
@@ -244,6 +278,7 @@ final class RaftDriver implements Task {
     @Override
     public void onStart() {
         time.begin();
+        health.begin();
         promise.begin(time.tickedNanos());
         meet();
         membership.observe(observed.configuration(), observed.removed());
@@ -254,8 +289,12 @@ final class RaftDriver implements Task {
         if (suspended != null) {
             return resume() ? 1 : 0;
         }
+        watch.turn();
         int work = stepMembership();
         int ticks = tick();
+        if (watch.isDeposed() && core.role() == Role.LEADER && !core.isInDoubt()) {
+            watch.stillLeads();
+        }
         work += stepReports();
         work += stepPeers();
         if (!core.isInDoubt()) {
@@ -265,6 +304,7 @@ final class RaftDriver implements Task {
         correctAddressesWhenDue();
         // Before the applier gets committed entries, since they may have replaced durable ones.
         applier.persisted(core.persistedIndex());
+        health.step();
         if (core.hasReady()) {
             Ready ready = core.ready();
             observeChanges();
@@ -288,7 +328,8 @@ final class RaftDriver implements Task {
     }
 
     private boolean sleeps() {
-        return quiescence != null && quiescence.sleeps(lease.takeUsed() || barred || clients.isAnyInCore());
+        return quiescence != null
+                && quiescence.sleeps(lease.takeUsed() || barred || watch.isDeposed() || clients.isAnyInCore());
     }
 
     @Override
@@ -302,6 +343,7 @@ final class RaftDriver implements Task {
         long untilLook = barred ? MembershipWatch.LOOK_NANOS : Long.MAX_VALUE;
         long idle = Math.max(1, Math.min(untilLook, Math.min(untilTick, untilProposal)));
         time.rests(now, idle);
+        watch.rests(quiescence != null && quiescence.isAsleep() ? 0 : idle);
         return idle;
     }
 
@@ -365,7 +407,7 @@ final class RaftDriver implements Task {
         if (tick.pausedMillis() > 0 && !hasSlept) {
             pauses.tell(TimeUnit.MILLISECONDS.toNanos(tick.pausedMillis()));
         }
-        snapshots.ifPresent(transfer -> transfer.setPaused(isDiskStalled()));
+        snapshots.ifPresent(transfer -> transfer.setPaused(health.isDiskStalled()));
         clients.endOverdueReads(time.tickedNanos());
         promise.update(time.tickedNanos());
         return 1;
@@ -376,7 +418,7 @@ final class RaftDriver implements Task {
         long persisted = logWriter.persistedSequence();
         if (persisted > steppedPersisted) {
             steppedPersisted = persisted;
-            disk.persisted(persisted, time.awakeNanos());
+            health.observe();
             core.step(new Input.Persisted(persisted));
             work++;
         }
@@ -407,7 +449,7 @@ final class RaftDriver implements Task {
             // before
             // this server votes for another leader, even if this process was paused in between.
             tick();
-            if (core.role() == Role.LEADER && isDiskStalled()) {
+            if (core.role() == Role.LEADER && health.isDiskStalled()) {
                 // Without answers it steps down. It learns of its successor then.
                 droppedMessages.incrementAndGet();
             } else if (event instanceof Arrived arrived) {
@@ -417,6 +459,11 @@ final class RaftDriver implements Task {
                 }
             } else if (event instanceof Unreachable unreachable) {
                 core.step(new Input.Unreachable(unreachable.peer()));
+                health.unreachable(unreachable.peer());
+            } else if (event instanceof Reported reported) {
+                health.received(reported.peer(), reported.report());
+                // An idle group may fall asleep right after this report.
+                progressNanos = time.tickedNanos() - PROGRESS_NANOS;
             }
         }
         return work;
@@ -513,7 +560,7 @@ final class RaftDriver implements Task {
     }
 
     private void append(Ready.Append append) {
-        disk.submitted(append.sequence(), time.awakeNanos());
+        health.submitted(append.sequence());
         backpressure.appended(append);
         logWriter.submit(append);
     }
@@ -523,6 +570,7 @@ final class RaftDriver implements Task {
         long endedBelow = change.role() == Role.LEADER ? change.term() : change.term() + 1;
         applier.leadershipEnded(endedBelow);
         snapshots.ifPresent(transfer -> transfer.leadershipEnded(endedBelow));
+        health.roleChanged(change);
         onRoleChange.accept(change);
     }
 
@@ -530,27 +578,14 @@ final class RaftDriver implements Task {
         if (messages.isEmpty()) {
             return;
         }
-        boolean stalled = isDiskStalled();
         for (Message message : messages) {
-            if (stalled && leadsOrCampaigns(message)) {
+            if (health.withholds(message)) {
                 droppedMessages.incrementAndGet();
             } else {
                 transport.send(message);
             }
         }
         transport.flush();
-    }
-
-    /** Pauses of the driver do not count, since the log writer may have been paused too. */
-    private boolean isDiskStalled() {
-        return disk.isStalled(time.awakeNanos());
-    }
-
-    /** Whether only leaders and candidates send this message. With a disk that hangs, a server should be neither. */
-    private static boolean leadsOrCampaigns(Message message) {
-        return message instanceof Message.AppendEntries
-                || message instanceof Message.PreVote
-                || message instanceof Message.RequestVote;
     }
 
     /**
@@ -571,7 +606,7 @@ final class RaftDriver implements Task {
             progress = List.of();
         } else if (progress.isEmpty() || time.tickedNanos() - progressNanos >= PROGRESS_NANOS) {
             progressNanos = time.tickedNanos();
-            progress = core.progress();
+            progress = health.progress();
         }
     }
 

@@ -11,6 +11,7 @@ import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.LogStorage;
@@ -113,6 +114,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 life.holdProcess();
                 driver.connect(new PeerEvents(driver, membership, this::halt));
                 machinery.tasks.start(this::halt);
+                machinery.health.start(description.taskRunner, life::isRunning);
             }
         } catch (RuntimeException | Error failure) {
             close();
@@ -150,6 +152,10 @@ public final class RaftNode implements RaftService, AutoCloseable {
                         new ClientResponse.Unavailable(why.get().detail()));
             }
         }
+        Optional<ClientResponse> direct = machinery.health.respond(request, machinery::leaderHint);
+        if (direct.isPresent()) {
+            return CompletableFuture.completedFuture(direct.get());
+        }
         return request instanceof ClientRequest.ChangeMembership || request instanceof ClientRequest.TransferLeadership
                 ? administer(request)
                 : machinery.admission.admit(request);
@@ -157,7 +163,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
 
     @Override
     public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
-        if (!life.isRunning() || membership.isBarred()) {
+        if (!life.isRunning() || membership.isBarred() || machinery.health.redirects()) {
             return RaftService.super.submitAll(commands, responses);
         }
         machinery.admission.admitAll(commands, responses);
@@ -351,6 +357,11 @@ public final class RaftNode implements RaftService, AutoCloseable {
                         machinery.clientAddresses(observed.configuration().members()));
     }
 
+    /** How well this node keeps up, and which members are slow, hung or corrupt. Does not wait, even while the node hangs. */
+    public Health health() {
+        return machinery.health.health();
+    }
+
     /** Why this node takes no part in its group now; empty as long as it knows of no reason. */
     public Optional<Exclusion> exclusion() {
         return membership.exclusion();
@@ -397,6 +408,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
             }
             closed = true;
             stop("the node was closed");
+            machinery.health.close();
             long millis = description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS;
             boolean ended = machinery.tasks.join(millis) && driver.hardStates().await(millis);
             closeQuietly("transport", description.transport);

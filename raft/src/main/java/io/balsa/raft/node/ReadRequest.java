@@ -20,6 +20,9 @@ final class ReadRequest extends Request {
     private long toldNanos;
 
     private long atIndex;
+    /** Other threads may see an old value, but ask only about a state that has hung for seconds. */
+    private boolean isRunning;
+
     private CompletableFuture<byte[]> parked;
 
     /**
@@ -67,8 +70,18 @@ final class ReadRequest extends Request {
         } else if (watcher != Watcher.NONE) {
             stateMachine.watch(query, answer -> answers.accept(this, answer), reply);
         } else {
-            stateMachine.read(query, reply);
+            isRunning = true;
+            try {
+                stateMachine.read(query, reply);
+            } finally {
+                isRunning = false;
+            }
         }
+    }
+
+    /** Whether the state machine is working on it. */
+    boolean isRunning() {
+        return isRunning;
     }
 
     long atIndex() {

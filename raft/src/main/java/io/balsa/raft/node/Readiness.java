@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class Readiness {
     private final NodeLife life;
     private final MembershipWatch membership;
     private final Supplier<String> obstacles;
+    private final BooleanSupplier lags;
     private final LongFunction<CompletableFuture<ClientResponse>> strongRead;
 
     /**
@@ -48,12 +50,14 @@ final class Readiness {
             NodeLife life,
             MembershipWatch membership,
             Supplier<String> obstacles,
+            BooleanSupplier lags,
             LongFunction<CompletableFuture<ClientResponse>> strongRead) {
         this.id = id;
         this.clock = clock;
         this.life = life;
         this.membership = membership;
         this.obstacles = obstacles;
+        this.lags = lags;
         this.strongRead = strongRead;
     }
 
@@ -95,7 +99,7 @@ final class Readiness {
     /** Sends one read and waits for its answer. A reachable leader answers after one round trip. */
     private boolean isReady(long remainingNanos) throws InterruptedException {
         requireTakingPart();
-        if (membership.isBarred()) {
+        if (membership.isBarred() || lags.getAsBoolean()) {
             return false;
         }
         long patienceNanos = Math.max(LOOK_NANOS, Math.min(QUESTION_NANOS, remainingNanos));

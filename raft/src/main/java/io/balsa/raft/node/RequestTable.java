@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The unanswered requests of one kind. Their number and bytes are limited here, and no queue behind this table has a limit of its
@@ -119,10 +120,16 @@ final class RequestTable {
         if (closedReason == null) {
             closedReason = reason;
         }
+        abandon(request -> true, reason);
+    }
+
+    /** Answers the requests that meet a condition as if the node had stopped. */
+    void abandon(Predicate<Request> condition, String reason) {
         List<Request> inOrder = new ArrayList<>();
         for (Stripe stripe : stripes) {
             stripe.addAllTo(inOrder);
         }
+        inOrder.removeIf(condition.negate());
         inOrder.sort(Comparator.comparingLong(Request::arrival));
         for (Request request : inOrder) {
             request.abandon(reason);

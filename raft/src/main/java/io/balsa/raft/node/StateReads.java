@@ -1,5 +1,7 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -28,6 +30,7 @@ final class StateReads {
     private final boolean isTimed;
 
     private final Clock clock;
+    private final Activities activities;
     private final LongSupplier lastApplied;
     private final TreeSet<ReadRequest> byIndex;
     private final TreeSet<ReadRequest> byDeadline;
@@ -35,7 +38,8 @@ final class StateReads {
     private final List<ReadRequest> replied = new ArrayList<>();
     private final ReadBacklog backlog = new ReadBacklog();
 
-    StateReads(StateMachine stateMachine, Clock clock, LongSupplier lastApplied) {
+    StateReads(StateMachine stateMachine, Clock clock, LongSupplier lastApplied, Activities activities) {
+        this.activities = activities;
         this.stateMachine = stateMachine;
         this.isTimed = stateMachine instanceof HostedMachine;
         this.clock = clock;
@@ -130,11 +134,16 @@ final class StateReads {
     private boolean lookUp(ReadRequest read) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         long beganNanos = isTimed ? clock.nanoTime() : 0;
+        Activities.Call call = isTimed ? activities.begin(Part.READ, true) : null;
         try {
             read.ask(stateMachine, this::tellLater, reply);
         } catch (RuntimeException refused) {
             // A query changes nothing, so its failure concerns its client only.
             reply.completeExceptionally(refused);
+        } finally {
+            if (call != null) {
+                call.end();
+            }
         }
         if (isTimed) {
             backlog.countTime(clock.nanoTime() - beganNanos);

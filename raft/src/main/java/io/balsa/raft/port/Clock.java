@@ -28,6 +28,11 @@ public interface Clock {
         return 0;
     }
 
+    /** Whether a test has stopped this clock's machine. A server that waits for it does not count as hung. */
+    default boolean isStopped() {
+        return false;
+    }
+
     /** {@link #elapsedNanos} from an earlier reading until now. */
     default long nanosSince(long earlierNanos) {
         return elapsedNanos(earlierNanos, nanoTime());

@@ -20,6 +20,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        return transport.sendReport(to, report);
+    }
+
+    @Override
     public void send(Message message) {
         transport.send(message);
     }

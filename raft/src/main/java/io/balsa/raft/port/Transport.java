@@ -25,6 +25,17 @@ public interface Transport extends AutoCloseable {
      */
     void send(Message message);
 
+    /**
+     * Sends a health report to the {@link Receiver#onReport receiver} of another server. It may be lost. Never blocks. Without reports, a leader
+     * knows only the logs of its followers, and hands over only when it is stuck.
+     *
+     * @param report at most 64 KiB; must not be changed
+     * @return false if it was not sent
+     */
+    default boolean sendReport(NodeId to, byte[] report) {
+        return false;
+    }
+
     /** Sends the messages that {@link #send} has held back in order to write several at once. Never blocks. */
     default void flush() {}
 
@@ -98,6 +109,9 @@ public interface Transport extends AutoCloseable {
          * @return false if the receiver has too much to do and has dropped the message
          */
         boolean onMessage(Message message);
+
+        /** A report of {@link Transport#sendReport} has arrived. */
+        default void onReport(NodeId peer, byte[] report) {}
 
         /** A message can't be sent because its content was damaged in this server's memory. The server must halt. */
         default void onDamage(InvariantViolation damage) {}

@@ -4,6 +4,7 @@ import io.balsa.raft.port.TaskLoop;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,6 +42,11 @@ public final class LoopTaskRunner implements TaskRunner {
             case APPLY, LOG -> movable(name, kind);
             case BULK -> TaskRunner.ownThreads().slot(name);
         };
+    }
+
+    @Override
+    public Runnable watch(LongConsumer check) {
+        return Watchdog.add(check);
     }
 
     /** Runs an action before the next turn of a log or state machine, at the latest. Does nothing unless the caller is on the thread of the loop. */

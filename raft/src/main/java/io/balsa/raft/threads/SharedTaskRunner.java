@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -76,6 +77,11 @@ public final class SharedTaskRunner implements TaskRunner, AutoCloseable {
         return new ThreadSlot(kind, nextThread(kind), Optional.empty());
     }
 
+    @Override
+    public Runnable watch(LongConsumer check) {
+        return Watchdog.add(check);
+    }
+
     private SharedThread nextThread(TaskKind kind) {
         List<SharedThread> ofKind = threads.get(kind);
         return ofKind.get(Math.floorMod(next.get(kind).getAndIncrement(), ofKind.size()));
@@ -85,6 +91,11 @@ public final class SharedTaskRunner implements TaskRunner, AutoCloseable {
     public TaskRunner forOneNode() {
         SharedThread home = nextThread(TaskKind.DRIVER);
         return new TaskRunner() {
+            @Override
+            public Runnable watch(LongConsumer check) {
+                return Watchdog.add(check);
+            }
+
             @Override
             public TaskSlot slot(String name) {
                 return slot(name, TaskKind.DRIVER);

@@ -1,6 +1,7 @@
 package io.balsa.raft.threads;
 
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * Gives each task of a node a thread to run on: one of its own ({@link #ownThreads()}), the network's ({@link LoopTaskRunner}), or
@@ -20,11 +21,30 @@ public interface TaskRunner {
         return slot(name);
     }
 
+    /**
+     * Runs a quick check a few times a second, on a thread that no task can block. Balsa's runners share one for the process. By default the check
+     * never runs, and a node then neither notices that its driver is blocked, nor logs what is wrong with it.
+     *
+     * @param check gets the nanoseconds since its last call, without pauses of the process
+     * @return stops the checks
+     */
+    default Runnable watch(LongConsumer check) {
+        return () -> {};
+    }
+
     /** A thread for each task. */
     static TaskRunner ownThreads() {
-        return name -> {
-            WorkerThread thread = new WorkerThread(name, System::nanoTime);
-            return new ThreadSlot(TaskKind.DRIVER, thread, Optional.of(thread));
+        return new TaskRunner() {
+            @Override
+            public Runnable watch(LongConsumer check) {
+                return Watchdog.add(check);
+            }
+
+            @Override
+            public TaskSlot slot(String name) {
+                WorkerThread thread = new WorkerThread(name, System::nanoTime);
+                return new ThreadSlot(TaskKind.DRIVER, thread, Optional.of(thread));
+            }
         };
     }
 }

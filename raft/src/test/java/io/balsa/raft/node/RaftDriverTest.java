@@ -12,6 +12,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.Vitals;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -112,7 +113,9 @@ class RaftDriverTest {
                         suspendable(this::lookAtClock),
                         lease,
                         new MembershipWatch(N1, "test", Optional.empty(), exclusion -> {}, MemberCommands.TOOL),
-                        Optional.empty()),
+                        Optional.empty(),
+                        new Vitals(N1, options.electionTimeout(), applier.activities(), List::of),
+                        new DriverWatch(options.electionTimeout(), change -> {})),
                 options,
                 options.inboxBytes(),
                 wakeup,

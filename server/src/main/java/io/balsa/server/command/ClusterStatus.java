@@ -5,12 +5,14 @@ import io.balsa.cap.CapState;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.SystemClock;
@@ -54,13 +56,28 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
      *
      * @param cap its state of the module {@code cap}; empty if the node does not use it
      * @param isDenied whether the node refuses the user
+     * @param findings about all members, as this node knows them; empty if it does not say
      */
     record Answer(
             HostAndPort address,
             Optional<NodeStatus> status,
             Optional<CapState> cap,
             String failure,
-            boolean isDenied) {
+            boolean isDenied,
+            Optional<List<Health.Finding>> findings) {
+        Answer(
+                HostAndPort address,
+                Optional<NodeStatus> status,
+                Optional<CapState> cap,
+                String failure,
+                boolean isDenied) {
+            this(address, status, cap, failure, isDenied, Optional.empty());
+        }
+
+        Answer with(Optional<List<Health.Finding>> known) {
+            return new Answer(address, status, cap, failure, isDenied, known);
+        }
+
         static Answer failed(HostAndPort address, Optional<CapState> cap, String failure) {
             return new Answer(address, Optional.empty(), cap, failure, false);
         }
@@ -257,11 +274,27 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** How well the cluster works. Meaningful only if all members were asked. */
     ClusterHealth health() {
-        ClusterHealth health = ClusterHealth.of(statuses(), failures());
+        ClusterHealth health = ClusterHealth.of(statuses(), failures(), findings());
         return report.map(LeaderReport::note)
                 .or(this::noteOfOlderNode)
                 .map(health::withWarning)
                 .orElse(health);
+    }
+
+    /** What each member says about itself, or else what another one has heard from it. */
+    private List<Health.Finding> findings() {
+        Map<NodeId, List<Health.Finding>> byMember = new TreeMap<>();
+        for (Answer answer : answers) {
+            if (answer.findings().isPresent()
+                    && answer.status().filter(this::isInThisCluster).isPresent()) {
+                Map<NodeId, List<Health.Finding>> known =
+                        answer.findings().get().stream().collect(Collectors.groupingBy(Health.Finding::member));
+                known.forEach(byMember::putIfAbsent);
+                NodeId self = answer.status().get().id();
+                byMember.put(self, known.getOrDefault(self, List.of()));
+            }
+        }
+        return byMember.values().stream().flatMap(List::stream).toList();
     }
 
     /** Explains why there is no report, if the only node that answered is too old to forward. */
@@ -438,7 +471,8 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                 .map(service -> service.submit(new ClientRequest.Status())
                         .thenCombine(
                                 CapService.stateOf(service, SystemClock.INSTANCE),
-                                (response, cap) -> answer(service.address(), response, cap)))
+                                (response, cap) -> answer(service.address(), response, cap))
+                        .thenCombine(HealthReport.ask(service), Answer::with))
                 .toList();
         return answers.stream().map(CompletableFuture::join).toList();
     }

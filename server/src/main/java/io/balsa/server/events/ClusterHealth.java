@@ -8,6 +8,7 @@ import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.DurationFormat;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, it has applied nearly all
- * committed entries, and its copy of the eventually consistent maps is complete.
+ * committed entries, it reports no problem of its own, and its copy of the eventually consistent maps is complete.
  *
  * @param leader empty without a leader
  * @param voters how many voters the cluster has
@@ -47,8 +48,10 @@ public record ClusterHealth(
      *
      * @param answers the status of each node that answered
      * @param failures why the other members did not answer. A member without an address for clients is not among them: the leader's word counts
+     * @param findings what the members have found wrong with themselves
      */
-    public static ClusterHealth of(Collection<NodeStatus> answers, Map<NodeId, String> failures) {
+    public static ClusterHealth of(
+            Collection<NodeStatus> answers, Map<NodeId, String> failures, List<Health.Finding> findings) {
         Optional<NodeStatus> latest = answers.stream()
                 .filter(status -> !status.configuration().isEmpty())
                 .max(Comparator.comparingLong(NodeStatus::term)
@@ -62,7 +65,12 @@ public record ClusterHealth(
         Configuration members = best.configuration();
         Map<NodeId, String> problems = new LinkedHashMap<>();
         for (NodeId voter : members.allVoters()) {
-            problemOf(voter, best, answers, failures).ifPresent(problem -> problems.put(voter, problem));
+            findings.stream()
+                    .filter(finding -> finding.isProblem() && finding.member().equals(voter))
+                    .map(Health.Finding::detail)
+                    .findFirst()
+                    .or(() -> problemOf(voter, best, answers, failures))
+                    .ifPresent(problem -> problems.put(voter, problem));
         }
         int survives = spare(members.voters(), problems);
         return new ClusterHealth(
@@ -71,7 +79,12 @@ public record ClusterHealth(
                 members.allVoters().size() - problems.size(),
                 members.isJoint() ? Math.min(survives, spare(members.outgoingVoters(), problems)) : survives,
                 Stream.concat(problems.values().stream(), fullPorts(answers)).toList(),
-                warnings(best, answers));
+                Stream.concat(
+                                findings.stream()
+                                        .map(Health.Finding::detail)
+                                        .filter(detail -> !problems.containsValue(detail)),
+                                warnings(best, answers).stream())
+                        .toList());
     }
 
     /** The same verdict with one more warning. */

@@ -8,6 +8,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ConnectionCounts;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
@@ -29,6 +30,7 @@ class ClusterHealthTest {
             Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
     private static final long COMMITTED = 50_000;
 
+    private final List<Health.Finding> findings = new ArrayList<>();
     private final Map<NodeId, String> failures = new HashMap<>();
     private final Map<NodeId, Long> applied = new HashMap<>();
     private final Map<NodeId, Long> silentMillis = new HashMap<>();
@@ -46,6 +48,16 @@ class ClusterHealthTest {
         assertThat(health.isHealthy(OptionalInt.of(3))).isFalse();
         assertThat(health.summary(OptionalInt.empty()))
                 .isEqualTo("healthy: n1 leads, 5 of 5 voters work, and the cluster survives 2 more failures");
+    }
+
+    @Test
+    void aVoterWithAProblemDoesNotWorkAlthoughItRespondsAndLacksFewEntries() {
+        findings.add(new Health.Finding(ALL.get(1), "log", true, "its disk hangs"));
+        findings.add(new Health.Finding(ALL.get(2), "apply", false, "it is slow"));
+        findings.add(new Health.Finding(NodeId.of("learner"), "restore", true, "it restores"));
+        assertThat(health().survives()).isEqualTo(1);
+        assertThat(health().problems()).containsExactly("its disk hangs");
+        assertThat(health().warnings()).containsExactly("it is slow", "it restores");
     }
 
     @Test
@@ -80,7 +92,7 @@ class ClusterHealthTest {
         assertThat(health.isHealthy(OptionalInt.empty())).isFalse();
         assertThat(health.isHealthy(OptionalInt.of(0))).isFalse();
         assertThat(health.summary(OptionalInt.empty())).startsWith("not healthy: there is no leader");
-        assertThat(ClusterHealth.of(List.of(), failures).isHealthy(OptionalInt.of(0)))
+        assertThat(ClusterHealth.of(List.of(), failures, findings).isHealthy(OptionalInt.of(0)))
                 .isFalse();
     }
 
@@ -130,7 +142,7 @@ class ClusterHealthTest {
                 answers.add(status(id));
             }
         }
-        return ClusterHealth.of(answers, failures);
+        return ClusterHealth.of(answers, failures, findings);
     }
 
     private NodeStatus status(NodeId id) {

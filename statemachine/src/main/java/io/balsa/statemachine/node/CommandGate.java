@@ -1,6 +1,7 @@
 package io.balsa.statemachine.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
@@ -95,15 +96,15 @@ public final class CommandGate implements PartsService {
                 : service.submit(request);
     }
 
-    /** Raft refuses them all, so each user may send them. */
+    /** Raft serves only the request for its health, so each user may send them. */
     @Override
     public Demand demandOf(ClientRequest.ForPart request) {
-        return new Demand("unknown request", "", Set.of());
+        return new Demand(HealthReport.isRequest(request) ? "status" : "unknown request", "", Set.of());
     }
 
     @Override
     public String resultOf(ClientRequest.ForPart request, byte[] answer) {
-        return "refused";
+        return "done";
     }
 
     private CompletableFuture<ClientResponse> propose(ClientRequest.Propose propose) {

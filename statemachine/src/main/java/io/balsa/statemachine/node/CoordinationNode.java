@@ -17,6 +17,7 @@ import io.balsa.raft.node.RoleListener;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
@@ -119,6 +120,11 @@ public final class CoordinationNode implements AutoCloseable {
     /** The present status of the node. */
     public NodeStatus status() {
         return completion.apply(node.status());
+    }
+
+    /** How well the node keeps up, and which members are slow, hung or corrupt. Does not wait, even while the node hangs. */
+    public Health health() {
+        return node.health();
     }
 
     /** The memory budget of this node, with what is used of each share. */

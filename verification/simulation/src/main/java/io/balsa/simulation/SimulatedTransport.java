@@ -224,6 +224,24 @@ final class SimulatedTransport implements Transport, Identification {
         cluster.network().sendMessage(self.index(), to.index(), () -> to.arrive(there.directory, bytes));
     }
 
+    @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        SimulatedTransport there = links.get(to);
+        if (hasEnded() || there == null || there.hasEnded()) {
+            return false;
+        }
+        cluster.network()
+                .sendMessage(
+                        self.index(),
+                        there.self.index(),
+                        () -> there.self.onTransport(running -> {
+                            if (running == there && !running.closed) {
+                                running.receiver.onReport(self.id(), report);
+                            }
+                        }));
+        return true;
+    }
+
     /** Delivers a message to the node of this process. */
     void deliver(byte[] bytes) {
         if (closed || receiver == null) {

@@ -382,6 +382,15 @@ public final class SimulatedIdleGroups {
         }
 
         @Override
+        public boolean sendReport(NodeId to, byte[] report) {
+            if (process.host.sleeps) {
+                process.host.carry(
+                        to, there -> there.replicas.get(group).receiver.onReport(node.id(), report));
+            }
+            return process.host.sleeps;
+        }
+
+        @Override
         public void close() {
             // A closed node takes no more turns.
         }

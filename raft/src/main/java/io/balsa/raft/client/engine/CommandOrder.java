@@ -38,6 +38,9 @@ final class CommandOrder {
 
     private long lastOrdinary;
 
+    /** The last rejection by a busy server, since there was last no command; null without one. */
+    private FailedAttempts backpressure;
+
     private boolean isBlocked;
     private long blockedNanos;
 
@@ -86,7 +89,11 @@ final class CommandOrder {
         next = call.later;
         call.isSent = true;
         sent++;
-        call.resume();
+        if (backpressure != null && call.isTooLateForQueue()) {
+            call.shed(backpressure);
+        } else {
+            call.resume();
+        }
         return true;
     }
 
@@ -100,6 +107,7 @@ final class CommandOrder {
         if (!failed.isSent) {
             return true;
         }
+        backpressure = failed.isBusy() ? failed.reasons() : null;
         boolean isFirst = failed == first;
         next = isFirst ? failed.later : failed;
         for (WindowCall call = next; call != null && call.isSent; call = call.later) {
@@ -132,6 +140,7 @@ final class CommandOrder {
         } else {
             call.later.earlier = call.earlier;
         }
+        backpressure = first == null ? null : backpressure;
         call.isOrdered = false;
         call.earlier = null;
         call.later = null;

@@ -104,7 +104,7 @@ abstract class TimedCall {
         return restNanos(attemptNanos);
     }
 
-    private long restNanos(long nowNanos) {
+    final long restNanos(long nowNanos) {
         return timeoutNanos - (nowNanos - startNanos - extensionNanos);
     }
 

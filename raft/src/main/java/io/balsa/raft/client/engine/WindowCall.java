@@ -6,12 +6,16 @@ import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A command that has a number in its {@link CommandWindow}. Its {@link CommandOrder} says when it is sent. */
 final class WindowCall extends Call<ClientResponse.Applied> {
     private static final Backoff WHILE_BLOCKED = Backoff.ofMillis(2, 200);
     private static final String OUT_OF_ORDER = "an earlier command of the session has not arrived";
     private static final String BLOCKED = "the state machine can't execute it yet";
+
+    /** A busy leader queues about a second of work before its state, and the batch of a command may take another. */
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
     final Entrant entrant;
     final long sequence;
@@ -99,6 +103,20 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         return givesUp ? Optional.of(new BusyException(BLOCKED)) : super.rejectionOf(response);
     }
 
+    /** Whether it is certainly not applied, and would probably time out at a busy leader, with an unknown outcome. */
+    boolean isTooLateForQueue() {
+        return hasFixedTimeout()
+                && !isInDoubt()
+                && !isInFlight()
+                && restNanos(dispatcher.nanoTime()) < Math.min(QUEUE_NANOS, timeoutNanos / 2);
+    }
+
+    /** Fails the command, so that the leader's capacity goes to those that can still succeed. */
+    void shed(FailedAttempts reasons) {
+        String why = "the leader is overloaded, and too little of the timeout is left" + reasons;
+        super.rejected(why, Dispatcher.because(new BusyException("the command was not applied: " + why), why));
+    }
+
     @Override
     boolean isRepeatable() {
         return window.hasSession();
@@ -126,7 +144,13 @@ final class WindowCall extends Call<ClientResponse.Applied> {
 
     @Override
     boolean waitsForItsTurn() {
-        return isOrdered && order.goBackTo(this);
+        if (isOrdered && order.goBackTo(this)) {
+            return true;
+        }
+        if (isBusy() && isTooLateForQueue()) {
+            shed(reasons());
+        }
+        return hasEnded();
     }
 
     @Override

@@ -51,6 +51,8 @@ final class HealthPage implements NodePage {
                                 ? answers.add(status)
                                 : failures.put(member.getKey(), member.getValue())))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(others).thenApply(done -> ClusterHealth.of(answers, failures));
+        return CompletableFuture.allOf(others)
+                .thenApply(done ->
+                        ClusterHealth.of(answers, failures, node.health().findings()));
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
+import io.balsa.simulation.SimulatedSickness;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
 import io.balsa.simulation.SimulationResult;
@@ -36,6 +37,7 @@ final class BugSearch {
             case PARTITIONS -> SimulatedPartitions.run(seed);
             case MEMBER_LISTS -> SimulatedMemberLists.run(seed);
             case IDLE_GROUPS -> SimulatedIdleGroups.run(seed, true);
+            case SICKNESS -> SimulatedSickness.run(seed);
             case GROWTH -> SimulatedGrowth.run(seed);
             case GROUPS -> SimulatedGroups.run(seed);
         };

@@ -40,6 +40,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         GROUPS,
         GROWTH,
         IDLE_GROUPS,
+        SICKNESS,
         MEMBER_LISTS
     }
 
@@ -49,6 +50,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("growing cluster ")) {
             return Scenario.GROWTH;
+        }
+        if (name.startsWith("sick ")) {
+            return Scenario.SICKNESS;
         }
         if (name.startsWith("group ")) {
             return Scenario.GROUPS;

@@ -39,6 +39,7 @@ public final class PlantedBugs {
             "snapshots",
             "stores",
             "idle-groups",
+            "sickness",
             "groups",
             "state-machine",
             "locks",

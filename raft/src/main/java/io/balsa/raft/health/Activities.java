@@ -1,0 +1,97 @@
+package io.balsa.raft.health;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The calls of a member's state and other application code that have not returned. The watchdog ages them, so a call reads no clock, and a pause of
+ * the process does not count. Thread-safe.
+ */
+public final class Activities {
+    /** The oldest first. There is at most one per thread and part. */
+    private final List<Call> calls = new ArrayList<>();
+
+    private long nowNanos;
+
+    /** A call in progress. */
+    public final class Call {
+        final Part part;
+        /** Whether the member's commands wait for it. */
+        final boolean blocksCommands;
+
+        final Thread thread = Thread.currentThread();
+        private final long beganNanos = nowNanos;
+
+        private Call(Part part, boolean blocksCommands) {
+            this.part = part;
+            this.blocksCommands = blocksCommands;
+        }
+
+        long nanos() {
+            synchronized (Activities.this) {
+                return nowNanos - beganNanos;
+            }
+        }
+
+        /** Call it once, in a {@code finally} block. */
+        public void end() {
+            synchronized (Activities.this) {
+                calls.remove(this);
+            }
+        }
+    }
+
+    /** @param blocksCommands whether the member's commands wait for the call */
+    public synchronized Call begin(Part part, boolean blocksCommands) {
+        Call call = new Call(part, blocksCommands);
+        calls.add(call);
+        return call;
+    }
+
+    /** Runs an action as a call. */
+    public void run(Part part, boolean blocksCommands, Runnable action) {
+        Call call = begin(part, blocksCommands);
+        try {
+            action.run();
+        } finally {
+            call.end();
+        }
+    }
+
+    /** Ages all calls. */
+    public synchronized void pass(long nanos) {
+        nowNanos += nanos;
+    }
+
+    /** The calls that have lasted this long, the latest first: a read may be the reason why the batch around it takes long. */
+    synchronized List<Call> lasting(long nanos) {
+        List<Call> lasting = new ArrayList<>();
+        for (int i = calls.size() - 1; i >= 0; i--) {
+            if (calls.get(i).nanos() >= nanos) {
+                lasting.add(calls.get(i));
+            }
+        }
+        return lasting;
+    }
+
+    /** The oldest call that occupies the state's thread. */
+    Optional<Call> ofState() {
+        return oldest(call -> call.blocksCommands && call.part != Part.VALIDATOR);
+    }
+
+    /** For how long the oldest call of a part has run; 0 without one. */
+    public long nanosIn(Part part) {
+        return oldest(call -> call.part == part).map(Call::nanos).orElse(0L);
+    }
+
+    private synchronized Optional<Call> oldest(Predicate<Call> condition) {
+        for (Call call : calls) {
+            if (condition.test(call)) {
+                return Optional.of(call);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,124 @@
+package io.balsa.raft.health;
+
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
+import io.balsa.raft.port.RaftService;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a leader and its followers report to each other, and to operators. It only informs choices that are safe either way, so it may be late or
+ * lost. Later versions append their fields to its bytes.
+ *
+ * @param stateBusyPercent the share of the time in which entries waited for the state
+ * @param isSlow whether the sender is persistently much slower than another member
+ * @param hasResigned whether the sender has recently given up the leadership because it was sick
+ * @param findings a follower's own, or all that a leader knows
+ */
+public record HealthReport(
+        long appliedIndex,
+        long logLagNanos,
+        long stateLagNanos,
+        int stateBusyPercent,
+        boolean isSlow,
+        boolean hasResigned,
+        List<Health.Finding> findings) {
+    private static final String PART = "balsa-health";
+    private static final long TIMEOUT_MILLIS = 2_000;
+
+    /** An older server passes an operator's request to its state, which may respond with any bytes. */
+    private static final int MAGIC = 0xBA15A4EA;
+
+    // Together they keep a report within the size of a member message.
+    private static final int MAX_FINDINGS = 24;
+    private static final int MAX_DETAIL_LENGTH = 700;
+    private static final int MAX_PART_LENGTH = 20;
+
+    /** Whether a request is that of {@link #ask}. */
+    public static boolean isRequest(ClientRequest request) {
+        return request instanceof ClientRequest.ForPart forPart
+                && forPart.part().equals(PART);
+    }
+
+    /** Asks a server for its findings; empty if it does not respond, or is too old to have any. */
+    public static CompletableFuture<Optional<List<Health.Finding>>> ask(RaftService server) {
+        return server.submit(new ClientRequest.ForPart(PART, new byte[0], false, TIMEOUT_MILLIS))
+                .thenApply(response -> response instanceof ClientResponse.Answer answer
+                        ? decode(answer.answer()).map(HealthReport::findings)
+                        : Optional.empty());
+    }
+
+    /** The first finding that is a problem. */
+    public Optional<Health.Finding> problem() {
+        return findings.stream().filter(Health.Finding::isProblem).findFirst();
+    }
+
+    public byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeInt(MAGIC);
+            out.writeLong(appliedIndex);
+            out.writeLong(logLagNanos);
+            out.writeLong(stateLagNanos);
+            out.writeByte(stateBusyPercent);
+            out.writeBoolean(isSlow);
+            out.writeBoolean(hasResigned);
+            List<Health.Finding> sent = findings.subList(0, Math.min(findings.size(), MAX_FINDINGS));
+            out.writeByte(sent.size());
+            for (Health.Finding finding : sent) {
+                out.writeUTF(finding.member().value());
+                out.writeUTF(finding.part());
+                out.writeBoolean(finding.isProblem());
+                out.writeUTF(printable(finding.detail(), MAX_DETAIL_LENGTH));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Empty if the bytes are malformed. */
+    public static Optional<HealthReport> decode(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            return in.readInt() != MAGIC
+                    ? Optional.empty()
+                    : Optional.of(new HealthReport(
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readUnsignedByte(),
+                            in.readBoolean(),
+                            in.readBoolean(),
+                            readFindings(in)));
+        } catch (IOException | IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<Health.Finding> readFindings(DataInputStream in) throws IOException {
+        List<Health.Finding> findings = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            findings.add(new Health.Finding(
+                    NodeId.of(in.readUTF()),
+                    printable(in.readUTF(), MAX_PART_LENGTH),
+                    in.readBoolean(),
+                    printable(in.readUTF(), MAX_DETAIL_LENGTH)));
+        }
+        return List.copyOf(findings);
+    }
+
+    /** A detail may quote an application's exception, and ends up on an operator's terminal. */
+    private static String printable(String text, int maxLength) {
+        return text.substring(0, Math.min(text.length(), maxLength)).replaceAll("\\p{Cc}", " ");
+    }
+}

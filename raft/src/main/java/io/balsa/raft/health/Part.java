@@ -1,0 +1,39 @@
+package io.balsa.raft.health;
+
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.Health;
+import java.util.Locale;
+
+/** The parts of a member that can be slow, hung or corrupt. */
+public enum Part {
+    LOG("syncing its log"),
+    APPLY("applying commands"),
+    READ("running a read"),
+    SNAPSHOT("taking a snapshot or checkpoint"),
+    RESTORE("restoring a snapshot"),
+    VALIDATOR("validating a command"),
+    LISTENER("calling a listener"),
+    OUTPUT("writing its log output"),
+    DIGEST("computing a digest");
+
+    private final String activity;
+
+    Part(String activity) {
+        this.activity = activity;
+    }
+
+    /** Completes "node n1 is …". */
+    String activity() {
+        return activity;
+    }
+
+    /** See {@link Health.Finding#part}. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** @param predicate follows "node n1 " */
+    public Health.Finding finding(NodeId member, boolean isProblem, String predicate) {
+        return new Health.Finding(member, label(), isProblem, "node " + member + " " + predicate);
+    }
+}

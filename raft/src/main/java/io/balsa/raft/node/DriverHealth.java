@@ -1,0 +1,238 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.Vitals;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.Health;
+import io.balsa.raft.port.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a sick member from leading. It feeds the member's {@link Vitals}, exchanges reports, and carries out what {@link Succession} decides. It only
+ * asks the core for transfers and drops messages, so it can't break safety. Used by the driver only, unless a method says otherwise.
+ */
+final class DriverHealth {
+    private static final Logger LOG = LoggerFactory.getLogger(DriverHealth.class);
+
+    /** How often the followers are asked while an administrator's request waits for them. */
+    static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** How many election timeouts a leader's disk may hang before it lets others lead. */
+    private static final int DISK_TIMEOUTS = 4;
+
+    /** For how many election timeouts a sick member leaves an election to the others. Even the lowest priority has campaigned by then. */
+    private static final int ABSTAINING_TIMEOUTS = 3;
+
+    /** For how long a leader that has resigned is not preferred. It doubles with each relapse. */
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(16);
+
+    private final NodeId self;
+    private final RaftCore core;
+    private final Transport transport;
+    private final Applier applier;
+    private final LogWriter logWriter;
+    private final Backpressure backpressure;
+    private final Vitals vitals;
+    private final DriverTime time;
+    private final long timeoutNanos;
+    private final long toleranceNanos;
+    private final FollowerReports followers;
+
+    private long submittedSequence;
+    private Optional<HealthReport> ofLeader = Optional.empty();
+    private volatile long leaderAppliedIndex;
+    private long periodNanos;
+    private long polledNanos;
+    private long ledNanos;
+    private long resignedNanos;
+    private long backoffNanos;
+    /** Whether the followers were last told of any finding. */
+    private boolean hasSentFindings;
+
+    private volatile List<Health.Finding> ofOthers = List.of();
+
+    DriverHealth(RaftDriver.Parts parts, Backpressure backpressure, DriverTime time, Duration electionTimeout) {
+        this.self = parts.self();
+        this.core = parts.core();
+        this.transport = parts.transport();
+        this.applier = parts.applier();
+        this.logWriter = parts.logWriter();
+        this.vitals = parts.vitals();
+        this.backpressure = backpressure;
+        this.time = time;
+        this.timeoutNanos = electionTimeout.toNanos();
+        this.toleranceNanos = Vitals.toleranceNanos(electionTimeout);
+        this.followers = new FollowerReports(core, transport, electionTimeout.toMillis());
+    }
+
+    void begin() {
+        periodNanos = time.tickedNanos();
+        polledNanos = periodNanos - POLL_NANOS;
+        resignedNanos = periodNanos - toleranceNanos;
+        ledNanos = time.awakeNanos();
+    }
+
+    /** Notes an append that waits for the disk. */
+    void submitted(long sequence) {
+        submittedSequence = sequence;
+        observe();
+    }
+
+    /** Measures. Pauses of the driver do not count, since the log writer and the state may have been paused too. */
+    void observe() {
+        long now = time.awakeNanos();
+        long applied = applier.lastApplied();
+        vitals.log.observe(submittedSequence, logWriter.persistedSequence(), now);
+        vitals.state.observe(applier.applicable(core.commitIndex()), applied, now);
+        vitals.behind.observe(leaderAppliedIndex, applied, now);
+    }
+
+    /** Called in each turn, after the core has had its inputs. */
+    void step() {
+        observe();
+        ledNanos = core.leader().isPresent() ? time.awakeNanos() : ledNanos;
+        long elapsedNanos = time.tickedNanos() - periodNanos;
+        if (elapsedNanos < Vitals.PERIOD_NANOS) {
+            return;
+        }
+        periodNanos = time.tickedNanos();
+        followers.beginPeriod(applier.lastApplied());
+        Stream<HealthReport> ofFollowers = followers.live().stream()
+                .filter(FollowerReports.Follower::keepsUp)
+                .flatMap(follower -> follower.report.stream());
+        vitals.sample(
+                new Vitals.Period(
+                        elapsedNanos,
+                        applier.hasQueuedWork(),
+                        backpressure.writesSnapshot(),
+                        backpressure.isHeldBySnapshot()),
+                Stream.concat(ofLeader.stream(), ofFollowers).toList());
+        if (core.role() == Role.LEADER) {
+            poll();
+            // Commands wait during a transfer, so one that has failed is not retried at once.
+            if (periodNanos - resignedNanos >= toleranceNanos) {
+                Succession.successorOfSick(vitals, hasResigned(), followers.live())
+                        .ifPresent(this::resign);
+            }
+        }
+    }
+
+    private void poll() {
+        polledNanos = time.tickedNanos();
+        ofOthers = followers.findings();
+        HealthReport report = report();
+        hasSentFindings = !report.findings().isEmpty();
+        followers.poll(report);
+    }
+
+    private void resign(NodeId successor) {
+        LOG.warn(
+                "node {} hands the leadership to node {}: {}",
+                self,
+                successor,
+                vitals.findings().stream()
+                        .map(Health.Finding::detail)
+                        .findFirst()
+                        .orElse("it was stuck"));
+        if (!hasResigned()) {
+            boolean isRelapse = backoffNanos > 0 && periodNanos - resignedNanos < 2 * MAX_BACKOFF_NANOS;
+            backoffNanos = isRelapse ? Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS) : MIN_BACKOFF_NANOS;
+        }
+        resignedNanos = periodNanos;
+        core.step(new Input.TransferLeadership(DriverRequests.NO_REQUEST, Optional.of(successor)));
+    }
+
+    private boolean hasResigned() {
+        return time.tickedNanos() - resignedNanos < backoffNanos;
+    }
+
+    void received(NodeId from, HealthReport report) {
+        if (core.role() == Role.LEADER) {
+            followers.received(from, report);
+            ofOthers = followers.findings();
+        } else if (core.leader().equals(Optional.of(from))) {
+            ofLeader = Optional.of(report);
+            leaderAppliedIndex = report.appliedIndex();
+            ofOthers = report.findings().stream()
+                    .filter(finding -> !finding.member().equals(self))
+                    .toList();
+            transport.sendReport(
+                    from,
+                    vitals.report(applier.lastApplied(), hasResigned(), vitals.findings())
+                            .encode());
+        }
+    }
+
+    void unreachable(NodeId peer) {
+        followers.forget(peer);
+    }
+
+    void roleChanged(Ready.RoleChange change) {
+        followers.clear();
+        ofLeader = Optional.empty();
+        ofOthers = List.of();
+        if (change.role() == Role.LEADER) {
+            poll();
+        }
+    }
+
+    /** See {@link Succession#judge}. */
+    Succession.Verdict judge(ClientRequest request, long appliedIndex, long waitedNanos) {
+        if (core.role() == Role.LEADER && (waitedNanos == 0 || time.tickedNanos() - polledNanos >= POLL_NANOS)) {
+            poll();
+        }
+        return Succession.judge(request, appliedIndex, waitedNanos, followers.live());
+    }
+
+    /** Whether the log's disk hangs. A leader must step down then, or its heartbeats would keep the others from electing one that can commit. */
+    boolean isDiskStalled() {
+        return vitals.log.stalledNanos(time.awakeNanos()) >= DISK_TIMEOUTS * timeoutNanos;
+    }
+
+    /** Whether a message must be dropped, since this member should neither lead nor campaign. */
+    boolean withholds(Message message) {
+        if (message instanceof Message.PreVote) {
+            return isDiskStalled()
+                    || (time.awakeNanos() - ledNanos < ABSTAINING_TIMEOUTS * timeoutNanos
+                            && (vitals.isSlow() || vitals.isStalled() || vitals.isDefective()));
+        }
+        return (message instanceof Message.AppendEntries || message instanceof Message.RequestVote) && isDiskStalled();
+    }
+
+    /** Whether there is nothing to measure or to report, so that an idle group may sleep. */
+    boolean isAtRest() {
+        return vitals.isAtRest() && (core.role() != Role.LEADER || (!hasSentFindings && followers.areSettled()));
+    }
+
+    /** See {@link FollowerReports#progress}. */
+    List<MemberProgress> progress() {
+        return followers.progress();
+    }
+
+    /** What a leader has last reported as applied. From any thread. */
+    long leaderAppliedIndex() {
+        return leaderAppliedIndex;
+    }
+
+    /** This member's figures, and the findings about all members. From any thread. */
+    HealthReport report() {
+        List<Health.Finding> findings = vitals.findings();
+        findings.addAll(ofOthers);
+        return vitals.report(applier.lastApplied(), false, findings);
+    }
+}

@@ -1,0 +1,122 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.Role;
+import io.balsa.raft.health.FindingLog;
+import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.Vitals;
+import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
+import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.threads.TaskRunner;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What a sick node still does when none of its tasks runs: it logs what is wrong, tells those who ask, and sends its clients to other members.
+ * Thread-safe.
+ */
+final class NodeHealth {
+    private final RaftDriver.Parts parts;
+    private final RaftDriver driver;
+    private final Admission admission;
+    private final Vitals vitals;
+    private final FindingLog log;
+    private volatile Runnable stopLooks = () -> {};
+
+    /** Used by the watchdog only. */
+    private boolean hasRedirected;
+
+    /** @param group see {@link FindingLog} */
+    NodeHealth(RaftDriver.Parts parts, RaftDriver driver, Admission admission, String group) {
+        this.parts = parts;
+        this.driver = driver;
+        this.admission = admission;
+        this.vitals = parts.vitals();
+        this.log = new FindingLog(group);
+    }
+
+    void start(TaskRunner runner, BooleanSupplier isRunning) {
+        stopLooks = runner.watch(elapsedNanos -> {
+            if (isRunning.getAsBoolean() && !parts.clock().isStopped()) {
+                look(elapsedNanos);
+            }
+        });
+    }
+
+    void close() {
+        stopLooks.run();
+    }
+
+    private void look(long elapsedNanos) {
+        parts.applier().activities().pass(elapsedNanos);
+        long hostPulse = parts.heartbeats().map(HostHeartbeats.Replica::pulse).orElse(0L);
+        boolean hasRivals = driver.observed().configuration().voters().size() > 1;
+        vitals.blocked(parts.watch().look(elapsedNanos, hostPulse, hasRivals));
+        log.update(vitals.findings(), elapsedNanos);
+        boolean redirects = redirects();
+        if (redirects && !hasRedirected) {
+            admission.redirectReads(reason());
+        }
+        hasRedirected = redirects;
+    }
+
+    /** Whether clients are better served by another member. */
+    boolean redirects() {
+        return vitals.isStalled() && driver.observed().role() != Role.LEADER;
+    }
+
+    /** The response to a request that must not wait for the node's tasks; empty for all others. */
+    Optional<ClientResponse> respond(ClientRequest request, Supplier<Optional<LeaderHint>> leader) {
+        if (HealthReport.isRequest(request)) {
+            return Optional.of(
+                    new ClientResponse.Answer(0, driver.health().report().encode()));
+        }
+        if (!redirects()) {
+            return Optional.empty();
+        }
+        if (request instanceof ClientRequest.Propose) {
+            return Optional.of(new ClientResponse.NotLeader(leader.get()));
+        }
+        return request instanceof ClientRequest.Read read && wouldWait(read)
+                ? Optional.of(new ClientResponse.Unavailable(reason()))
+                : Optional.empty();
+    }
+
+    /** A read that accepts a stale state is still served, as long as the state responds. */
+    private boolean wouldWait(ClientRequest.Read read) {
+        boolean isApplied = read.consistency() == ReadConsistency.LOCAL
+                || (read.consistency() == ReadConsistency.SESSION
+                        && read.minIndex() <= parts.applier().lastApplied());
+        return !isApplied
+                || read.isWatched()
+                || (vitals.isStateHung() && !parts.applier().allowsConcurrentReads());
+    }
+
+    private String reason() {
+        return vitals.lagProblem().map(Health.Finding::detail).orElse("node " + parts.self() + " is catching up");
+    }
+
+    /** Why the node is not ready, if the reason is in the node itself. */
+    Optional<String> obstacle() {
+        Optional<String> problem = vitals.lagProblem().map(Health.Finding::detail);
+        RaftDriver.Observed now = driver.observed();
+        long known = Math.max(now.commitIndex(), driver.health().leaderAppliedIndex());
+        long applied = parts.applier().lastApplied();
+        if (problem.isPresent() || now.leader().isEmpty() || applied >= known) {
+            return problem;
+        }
+        return Optional.of("it is " + vitals.stateActivity().orElse("catching up") + ", and has applied " + applied
+                + " of " + known + " entries; waiting longer helps");
+    }
+
+    Health health() {
+        HealthReport report = driver.health().report();
+        return new Health(
+                Duration.ofNanos(report.logLagNanos()), Duration.ofNanos(report.stateLagNanos()), report.findings());
+    }
+}

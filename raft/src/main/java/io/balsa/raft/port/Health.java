@@ -1,0 +1,45 @@
+package io.balsa.raft.port;
+
+import io.balsa.raft.core.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * How well a member keeps up, and which members of its group are slow, hung or corrupt. Members that are down are not listed; {@link NodeStatus}
+ * shows those. Immutable.
+ *
+ * @param logLag how long entries have recently waited for this member's disk
+ * @param stateLag how long committed entries have recently waited for this member's state
+ * @param findings about this member, and about the others as its leader knew them a second ago; empty if all is well
+ */
+public record Health(Duration logLag, Duration stateLag, List<Finding> findings) {
+    public Health {
+        Objects.requireNonNull(logLag, "logLag");
+        Objects.requireNonNull(stateLag, "stateLag");
+        findings = List.copyOf(findings);
+    }
+
+    /**
+     * Something that is wrong with one member.
+     *
+     * @param part {@code log}, {@code apply}, {@code read}, {@code snapshot}, {@code restore}, {@code validator}, {@code listener}, {@code output}
+     *     or {@code digest}; later versions may add others
+     * @param isProblem whether the member can't stand in for another one; otherwise this is a warning
+     * @param detail names the member, the cause and the way out, for people
+     */
+    public record Finding(NodeId member, String part, boolean isProblem, String detail) {
+        public Finding {
+            Objects.requireNonNull(member, "member");
+            Objects.requireNonNull(part, "part");
+            Objects.requireNonNull(detail, "detail");
+        }
+    }
+
+    /** The findings about one member. */
+    public List<Finding> findingsOf(NodeId member) {
+        return findings.stream()
+                .filter(finding -> finding.member().equals(member))
+                .toList();
+    }
+}

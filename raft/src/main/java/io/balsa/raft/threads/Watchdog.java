@@ -1,0 +1,73 @@
+package io.balsa.raft.threads;
+
+import io.balsa.raft.port.DaemonThreads;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+
+/** The thread of {@link TaskRunner#watch}. All nodes of a process share it, and it exits with the last of them. Thread-safe. */
+final class Watchdog {
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long JOIN_MILLIS = 1_000;
+    private static final Set<LongConsumer> CHECKS = ConcurrentHashMap.newKeySet();
+
+    /** Null without checks. */
+    private static volatile Thread thread;
+
+    private Watchdog() {}
+
+    static synchronized Runnable add(LongConsumer check) {
+        if (CHECKS.isEmpty()) {
+            Thread started = DaemonThreads.create("balsa-watchdog", Watchdog::run);
+            // It may outlive the application that starts it.
+            started.setContextClassLoader(Watchdog.class.getClassLoader());
+            thread = started;
+            started.start();
+        }
+        CHECKS.add(check);
+        return () -> remove(check);
+    }
+
+    private static void remove(LongConsumer check) {
+        Thread exiting;
+        synchronized (Watchdog.class) {
+            if (!CHECKS.remove(check) || !CHECKS.isEmpty()) {
+                return;
+            }
+            exiting = thread;
+            thread = null;
+        }
+        LockSupport.unpark(exiting);
+        try {
+            exiting.join(JOIN_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void run() {
+        while (Thread.currentThread().equals(thread)) {
+            long dueNanos = System.nanoTime() + INTERVAL_NANOS;
+            try {
+                CHECKS.forEach(Watchdog::check);
+            } catch (OutOfMemoryError full) {
+                // The next round may find memory.
+            }
+            while (Thread.currentThread().equals(thread) && dueNanos - System.nanoTime() > 0) {
+                boolean unused = Thread.interrupted();
+                LockSupport.parkNanos(dueNanos - System.nanoTime());
+            }
+        }
+    }
+
+    private static void check(LongConsumer check) {
+        try {
+            check.accept(INTERVAL_NANOS);
+        } catch (RuntimeException | LinkageError | InternalError failure) {
+            Thread current = Thread.currentThread();
+            current.getUncaughtExceptionHandler().uncaughtException(current, failure);
+        }
+    }
+}

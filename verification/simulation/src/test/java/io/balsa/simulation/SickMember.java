@@ -1,0 +1,266 @@
+package io.balsa.simulation;
+
+import static io.balsa.simulation.SickGroup.MILLI;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.memory.MemoryHardStateStorage;
+import io.balsa.raft.memory.MemoryLogStorage;
+import io.balsa.raft.memory.MemorySnapshotStorage;
+import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.StorageException;
+import io.balsa.raft.port.Transport;
+import io.balsa.raft.threads.TaskRunner;
+import io.balsa.raft.threads.TaskSlot;
+import io.balsa.simulation.SickGroup.Product;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+
+/** A whole node in virtual time, one of whose calls can hang, take long or fail. */
+final class SickMember implements Transport, TaskRunner, MemberMessages, VirtualDuty.Host {
+    static final long HANGS = Long.MAX_VALUE;
+    static final long FAILS = -1;
+    private static final long LOOK_NANOS = 250 * MILLI;
+
+    /** The calls that can be sick. */
+    enum Site {
+        /** On the node's thread, as that of a fast disk is. */
+        FAST_LOG("log", 1),
+        LOG("log", 1),
+        APPLY("apply", 1),
+        READ("read", 3),
+        /** Of a store; for a state in memory, the cut of a snapshot. */
+        SYNC("snapshot", 50),
+        /** Of a snapshot, in the background. */
+        WRITE("snapshot", 150),
+        CHECKPOINT("snapshot", 50),
+        RESTORE("restore", 50),
+        LISTENER("listener", 50);
+
+        /** As health names it. */
+        final String part;
+
+        final long usualMillis;
+
+        Site(String part, long usualMillis) {
+            this.part = part;
+            this.usualMillis = usualMillis;
+        }
+    }
+
+    final SickGroup group;
+    final NodeId id;
+    RaftNode node;
+    boolean isCutOff;
+    /** Like a version without health reports. */
+    boolean isMute;
+
+    int sickCalls;
+
+    private final World world;
+    private final SimulatedClock clock;
+    private Optional<Site> sick = Optional.empty();
+    private long sickMillis;
+    private boolean isThreadBlocked;
+    private boolean wasToldItLeads;
+    private Transport.Receiver receiver;
+    private MemberMessages.Receiver ofHost;
+
+    SickMember(SickGroup group, NodeId id) {
+        this.group = group;
+        this.id = id;
+        this.world = group.world;
+        this.clock = new SimulatedClock(world, 1, group.random.nextLong(1L << 50));
+    }
+
+    /** @param voters empty for a member that joins */
+    void begin(List<NodeId> voters) {
+        MemoryLogStorage log = new MemoryLogStorage();
+        node = RaftNode.builder(id)
+                .initialConfiguration(voters.isEmpty() ? Configuration.EMPTY : Configuration.of(voters))
+                .log((LogStorage) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {LogStorage.class}, (proxy, method, arguments) -> {
+                            if (method.getName().equals("sync")) {
+                                call(Site.FAST_LOG);
+                                call(Site.LOG);
+                            }
+                            return method.invoke(log, arguments);
+                        }))
+                .hardState(new MemoryHardStateStorage())
+                .snapshots(new MemorySnapshotStorage())
+                .transport(this)
+                .stateMachine(SickStates.of(this))
+                .clock(clock)
+                .clientAddress(id.value())
+                .peerDirectory(NodeId::value)
+                .options(RaftOptions.builder()
+                        .seed(group.random.nextLong())
+                        .compaction(group.compaction)
+                        .build())
+                .daemon(true)
+                .dutyRunner(this)
+                .executor(task -> world.after(1, task))
+                .onRoleChange(change -> {
+                    wasToldItLeads = change.role() == Role.LEADER;
+                    call(Site.LISTENER);
+                })
+                .build();
+        node.start();
+    }
+
+    HostHeartbeats.Replica startHeartbeats() {
+        HostHeartbeats heartbeats = new HostHeartbeats(this, clock, UnaryOperator.identity());
+        heartbeats.start(slot("heartbeats"));
+        group.members.stream().filter(other -> other != this).forEach(other -> heartbeats.connected(other.id));
+        return heartbeats.replica("group");
+    }
+
+    /** @param millis how long each such call takes; or {@link #HANGS}, or {@link #FAILS} */
+    void sicken(Site site, long millis) {
+        sick = Optional.of(site);
+        sickMillis = millis;
+    }
+
+    void recover() {
+        sick = Optional.empty();
+    }
+
+    /** Suffers the fault, if it is at this site. */
+    void call(Site site) {
+        if (!sick.equals(Optional.of(site))) {
+            return;
+        }
+        sickCalls++;
+        if (sickMillis == FAILS) {
+            throw new StorageException("injected at " + site);
+        }
+        // A task moves to a thread of its own after a few long turns.
+        isThreadBlocked = sickCalls <= 3
+                && (site == Site.FAST_LOG || (site == Site.APPLY && group.product == Product.COORDINATION));
+        long endNanos = sickMillis == HANGS ? HANGS : world.nowNanos() + sickMillis * MILLI;
+        while (world.nowNanos() < endNanos && sick.isPresent()) {
+            world.block(10 * MILLI, () -> false);
+        }
+        isThreadBlocked = false;
+    }
+
+    boolean hasHalted() {
+        return node.halted().isDone();
+    }
+
+    boolean leads() {
+        return !hasHalted() && (wasToldItLeads || node.status().role() == Role.LEADER);
+    }
+
+    private void carry(NodeId to, Consumer<SickMember> delivery) {
+        SickMember peer = group.member(to);
+        if (!isCutOff && !peer.isCutOff) {
+            world.after(MILLI / 2, () -> delivery.accept(peer));
+        }
+    }
+
+    @Override
+    public void start(Transport.Receiver started) {
+        receiver = started;
+    }
+
+    @Override
+    public void send(Message message) {
+        carry(message.to(), peer -> peer.receiver.onMessage(message));
+    }
+
+    @Override
+    public boolean send(String topic, NodeId to, byte[] bytes) {
+        carry(to, peer -> peer.ofHost.received(id, bytes));
+        return true;
+    }
+
+    @Override
+    public boolean sendReport(NodeId to, byte[] report) {
+        if (!isMute && !group.member(to).isMute) {
+            carry(to, peer -> peer.receiver.onReport(id, report));
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        isCutOff = true;
+    }
+
+    @Override
+    public NodeId self() {
+        return id;
+    }
+
+    @Override
+    public void receive(String topic, MemberMessages.Receiver ofTopic) {
+        ofHost = ofTopic;
+    }
+
+    @Override
+    public void end(String topic) {
+        throw new UnsupportedOperationException("the heartbeats never end");
+    }
+
+    @Override
+    public Set<NodeId> tooOld() {
+        return Set.of();
+    }
+
+    @Override
+    public TaskSlot slot(String name) {
+        return new VirtualDuty(world, this, name, group.random.split());
+    }
+
+    @Override
+    public Runnable watch(LongConsumer check) {
+        world.after(LOOK_NANOS, () -> {
+            watch(check);
+            check.accept(LOOK_NANOS);
+        });
+        return () -> {};
+    }
+
+    @Override
+    public boolean isGone() {
+        return false;
+    }
+
+    @Override
+    public long pausedUntilNanos() {
+        return isThreadBlocked ? world.nowNanos() + 10 * MILLI : 0;
+    }
+
+    @Override
+    public SimulatedClock clock() {
+        return clock;
+    }
+
+    @Override
+    public long latencyNanos(String duty, SplittableRandom random) {
+        return random.nextLong(1_000, MILLI);
+    }
+
+    @Override
+    public void ran(String duty) {
+        // The scenario does the checking.
+    }
+
+    @Override
+    public String toString() {
+        return id.value();
+    }
+}

@@ -8,6 +8,7 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeStatus;
@@ -209,7 +210,8 @@ final class LeaderPriorities implements MemberMessages.Receiver {
             isClosed = true;
             groups.remove(group, this);
             List<MemberProgress> voters = successors()
-                    .filter(voter -> node.health().findingsOf(voter.id()).isEmpty())
+                    .filter(voter ->
+                            node.health().findingsOf(voter.id()).stream().noneMatch(Health.Finding::isProblem))
                     .sorted(Comparator.<MemberProgress>comparingInt(voter -> priorityOf(voter.id()))
                             .thenComparingLong(MemberProgress::matchIndex)
                             .reversed())

@@ -109,7 +109,7 @@ class ArchitectureTest {
     static final ArchRule HOSTED_KNOWS_NO_NODE = ours(HOSTED, CORE, PORT, HEALTH, THREADS, HOSTED);
 
     @ArchTest
-    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEAP, SESSIONS, CLIENT);
+    static final ArchRule CLIENT_KNOWS_NO_ADAPTER = ours(CLIENT, CORE, PORT, HEALTH, HEAP, SESSIONS, CLIENT);
 
     /** So that the simulator can run it. */
     @ArchTest

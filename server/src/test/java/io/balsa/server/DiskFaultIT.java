@@ -157,6 +157,24 @@ class DiskFaultIT {
     }
 
     @Test
+    void aFollowerWhoseDiskHangsUnderFewWritesIsNamedAndDoesNotCountAsWorking() {
+        String leader = cluster.awaitLeader();
+        String hung = other(leader);
+        try (FailingDisk disk = FailingDisk.hangSyncs(cluster.node(hung), directory)) {
+            cluster.put("hung follower", "one write");
+            Cli.Result health = await().atMost(JarProcess.PATIENCE)
+                    .until(() -> cluster.cli("health", "--survives", "1"), result -> result.out()
+                            .contains("the disk of its log"));
+            assertThat(health.exitCode()).as(health.err()).isEqualTo(ExitCode.UNHEALTHY.code());
+            assertThat(health.out()).contains("node " + hung + " has ");
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() -> cluster.node(hung).err().contains("the disk of its log"));
+            assertThat(disk.files()).as("syncs that came back").isEmpty();
+        }
+        assertThat(cluster.cli("health", "--wait", "1m").exitCode()).isZero();
+    }
+
+    @Test
     @Tag("case-28")
     void aNodeThatCannotSyncASnapshotKeepsItsLogAndGoesOn() throws IOException {
         String leader = cluster.awaitLeader();

@@ -43,7 +43,7 @@ public final class Activities {
         }
     }
 
-    /** @param blocksCommands whether the member's commands wait for the call */
+    /** Notes a call that the current thread begins, and whether the member's commands wait for it. */
     public synchronized Call begin(Part part, boolean blocksCommands) {
         Call call = new Call(part, blocksCommands);
         calls.add(call);

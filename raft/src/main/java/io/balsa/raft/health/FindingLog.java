@@ -19,7 +19,7 @@ public final class FindingLog {
     private final Map<String, Logged> byPart = new HashMap<>();
     private long nowNanos;
 
-    /** @param group empty unless the process has many */
+    /** A log for a member of a group, whose name is empty unless the process has many. */
     public FindingLog(String group) {
         this.prefix = group.isEmpty() ? "" : "group '" + group + "': ";
     }

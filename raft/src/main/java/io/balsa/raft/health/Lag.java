@@ -59,6 +59,11 @@ public final class Lag {
                         && observedNanos - last.nanos >= Math.max(MIN_SPACING_NANOS, waitedNanos() / SPACING_DIVISOR));
     }
 
+    /** Forgets the work that waits. */
+    public void clear() {
+        marks.clear();
+    }
+
     boolean isWaiting() {
         return !marks.isEmpty();
     }

@@ -32,7 +32,7 @@ public enum Part {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param predicate follows "node n1 " */
+    /** A finding about this part, whose detail is "node n1 " and the predicate. */
     public Health.Finding finding(NodeId member, boolean isProblem, String predicate) {
         return new Health.Finding(member, label(), isProblem, "node " + member + " " + predicate);
     }

@@ -71,7 +71,11 @@ public final class Vitals {
             long heldBySnapshot,
             Optional<Part> slow) {}
 
-    /** @param conditions the findings that are no matter of time, such as corruption; called by any thread, and must not block */
+    /**
+     * Starts without lag.
+     *
+     * @param conditions the findings that are not about time, such as corruption; called by any thread, and must not block
+     */
     public Vitals(
             NodeId self, Duration electionTimeout, Activities activities, Supplier<List<Health.Finding>> conditions) {
         this.self = self;
@@ -199,11 +203,25 @@ public final class Vitals {
         return activities.ofState().map(Activities.Call::nanos).orElse(0L);
     }
 
-    /** Whether there is a problem that does not show as lag, and keeps this member from leading all the same. */
+    /** Whether a leader would let no command through, although no entry waits. That may be as bad on any other member. */
+    public boolean blocksCommands() {
+        return measured.heldBySnapshot >= toleranceNanos || activities.nanosIn(Part.VALIDATOR) >= 2 * toleranceNanos;
+    }
+
+    /** Whether its data can't be trusted, or passed on. */
     public boolean isDefective() {
-        return measured.heldBySnapshot >= toleranceNanos
-                || activities.nanosIn(Part.VALIDATOR) >= toleranceNanos
-                || conditions.get().stream().anyMatch(Health.Finding::isProblem);
+        return conditions.get().stream().anyMatch(Health.Finding::isProblem);
+    }
+
+    /**
+     * Whether this leader's state is saturated, and a follower that is nearly as fast is about to have a problem. Under lasting overload it would fall
+     * behind without bound. A sick follower holds up nobody.
+     */
+    public boolean shouldWaitFor(HealthReport follower) {
+        return measured.stateLag >= PERIOD_NANOS
+                && follower.stateLagNanos() >= Math.max(toleranceNanos / 2, measured.stateLag)
+                && !follower.isSlow()
+                && follower.problem().isEmpty();
     }
 
     /** What the state's thread is doing; completes "it is …". */

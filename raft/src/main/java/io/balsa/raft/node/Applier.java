@@ -4,6 +4,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
@@ -451,6 +452,7 @@ final class Applier implements Task {
         }
         appliedNanos = clock.nanoTime();
         List<LogEntry> some = unapplied.subList(0, Math.min(unapplied.size(), MAX_ENTRIES_PER_TURN));
+        long movedNanos = clock.movedNanos();
         Activities.Call call = activities.begin(Part.APPLY, true);
         int count;
         try {
@@ -458,7 +460,7 @@ final class Applier implements Task {
         } finally {
             call.end();
         }
-        if (hosted != null && count > 0) {
+        if (hosted != null && count > 0 && clock.movedNanos() == movedNanos) {
             cost.applied(count, clock.nanoTime() - appliedNanos);
         }
         unapplied = count == unapplied.size() ? List.of() : unapplied.subList(count, unapplied.size());

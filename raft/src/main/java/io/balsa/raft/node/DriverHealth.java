@@ -64,6 +64,8 @@ final class DriverHealth {
     /** Whether the followers were last told of any finding. */
     private boolean hasSentFindings;
 
+    private boolean waitsForFollower;
+
     private volatile List<Health.Finding> ofOthers = List.of();
 
     DriverHealth(RaftDriver.Parts parts, Backpressure backpressure, DriverTime time, Duration electionTimeout) {
@@ -111,6 +113,11 @@ final class DriverHealth {
             return;
         }
         periodNanos = time.tickedNanos();
+        if (!hasHadLeader()) {
+            // It lacks a leader, and not entries.
+            leaderAppliedIndex = 0;
+            vitals.behind.clear();
+        }
         followers.beginPeriod(applier.lastApplied());
         Stream<HealthReport> ofFollowers = followers.live().stream()
                 .filter(FollowerReports.Follower::keepsUp)
@@ -122,6 +129,10 @@ final class DriverHealth {
                         backpressure.writesSnapshot(),
                         backpressure.isHeldBySnapshot()),
                 Stream.concat(ofLeader.stream(), ofFollowers).toList());
+        waitsForFollower = followers.live().stream()
+                .filter(follower -> follower.progress.voter())
+                .flatMap(follower -> follower.report.stream())
+                .anyMatch(vitals::shouldWaitFor);
         if (core.role() == Role.LEADER) {
             poll();
             // Commands wait during a transfer, so one that has failed is not retried at once.
@@ -155,6 +166,16 @@ final class DriverHealth {
         }
         resignedNanos = periodNanos;
         core.step(new Input.TransferLeadership(DriverRequests.NO_REQUEST, Optional.of(successor)));
+    }
+
+    /** Whether there is a leader, or the election of the next one has just begun. */
+    private boolean hasHadLeader() {
+        return time.awakeNanos() - ledNanos < ABSTAINING_TIMEOUTS * timeoutNanos;
+    }
+
+    /** See {@link Vitals#shouldWaitFor}. */
+    boolean waitsForFollower() {
+        return waitsForFollower;
     }
 
     private boolean hasResigned() {
@@ -208,8 +229,11 @@ final class DriverHealth {
     boolean withholds(Message message) {
         if (message instanceof Message.PreVote) {
             return isDiskStalled()
-                    || (time.awakeNanos() - ledNanos < ABSTAINING_TIMEOUTS * timeoutNanos
-                            && (vitals.isSlow() || vitals.isStalled() || vitals.isDefective()));
+                    || (hasHadLeader()
+                            && (vitals.isSlow()
+                                    || vitals.isStalled()
+                                    || vitals.isDefective()
+                                    || vitals.blocksCommands()));
         }
         return (message instanceof Message.AppendEntries || message instanceof Message.RequestVote) && isDiskStalled();
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import java.util.ArrayList;
@@ -33,9 +34,6 @@ final class DriverRequests {
 
     /** The same as in the core, which delays entries too. */
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(CoreOptions.USUAL_GATHERING_MILLIS);
-
-    private static final Optional<ClientResponse> STATE_IS_BEHIND = Optional.of(new ClientResponse.Busy(
-            "commands arrive faster than the application's state applies them; send fewer, or make it faster"));
 
     /** An administrator's request that waits for reports of the followers. */
     private record Held(AdminRequest request, long appliedIndex, long sinceNanos) {}
@@ -119,7 +117,9 @@ final class DriverRequests {
             return Optional.empty();
         }
         long backlog = core.lastIndex() + proposals.waitingCommands() - applier.lastApplied();
-        return backlog >= applier.maxBacklog() ? STATE_IS_BEHIND : backpressure.rejection();
+        return backlog >= applier.maxBacklog() || health.waitsForFollower()
+                ? Optional.of(ApplyCost.OVERLOADED)
+                : backpressure.rejection();
     }
 
     /** Returns false if the request must wait. */

@@ -99,9 +99,8 @@ final class FollowerReports {
     void poll(HealthReport own) {
         byte[] bytes = own.encode();
         for (Follower follower : live()) {
-            if (!transport.sendReport(follower.progress.id(), bytes)) {
+            if (!transport.sendReport(follower.progress.id(), bytes) && follower.report.isEmpty()) {
                 follower.silentPeriods = MAX_SILENT_PERIODS + 1;
-                follower.report = Optional.empty();
             }
         }
     }

@@ -12,6 +12,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ final class NodeHealth {
     private final Vitals vitals;
     private final FindingLog log;
     private volatile Runnable stopLooks = () -> {};
+    private volatile boolean isClosed;
 
     /** Used by the watchdog only. */
     private boolean hasRedirected;
@@ -42,13 +44,16 @@ final class NodeHealth {
 
     void start(TaskRunner runner, BooleanSupplier isRunning) {
         stopLooks = runner.watch(elapsedNanos -> {
-            if (isRunning.getAsBoolean() && !parts.clock().isStopped()) {
+            if (!isRunning.getAsBoolean()) {
+                close();
+            } else if (!parts.clock().isStopped()) {
                 look(elapsedNanos);
             }
         });
     }
 
     void close() {
+        isClosed = true;
         stopLooks.run();
     }
 
@@ -57,7 +62,12 @@ final class NodeHealth {
         long hostPulse = parts.heartbeats().map(HostHeartbeats.Replica::pulse).orElse(0L);
         boolean hasRivals = driver.observed().configuration().voters().size() > 1;
         vitals.blocked(parts.watch().look(elapsedNanos, hostPulse, hasRivals));
-        log.update(vitals.findings(), elapsedNanos);
+        List<Health.Finding> findings = vitals.findings();
+        log.update(findings, elapsedNanos);
+        if (parts.watch().isDeposed() || findings.stream().anyMatch(Health.Finding::isProblem)) {
+            // A sleeping driver neither reports nor finds out whether it still leads.
+            parts.heartbeats().ifPresent(HostHeartbeats.Replica::disturb);
+        }
         boolean redirects = redirects();
         if (redirects && !hasRedirected) {
             admission.redirectReads(reason());
@@ -114,7 +124,11 @@ final class NodeHealth {
                 + " of " + known + " entries; waiting longer helps");
     }
 
+    /** A node that has stopped measures nothing. */
     Health health() {
+        if (isClosed) {
+            return new Health(Duration.ZERO, Duration.ZERO, List.of());
+        }
         HealthReport report = driver.health().report();
         return new Health(
                 Duration.ofNanos(report.logLagNanos()), Duration.ofNanos(report.stateLagNanos()), report.findings());

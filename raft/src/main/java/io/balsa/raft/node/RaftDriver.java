@@ -1,7 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
@@ -60,19 +59,7 @@ final class RaftDriver implements Task {
         }
     }
 
-    private sealed interface PeerEvent {
-        /** The size that counts while it waits. */
-        long bytes();
-    }
-
-    private record Arrived(Message message, long bytes) implements PeerEvent {}
-
-    private record Unreachable(NodeId peer, long bytes) implements PeerEvent {}
-
-    private record Reported(NodeId peer, HealthReport report, long bytes) implements PeerEvent {}
-
     private static final int MAX_EVENTS_PER_TURN = 1024;
-    private static final int MESSAGE_OVERHEAD_BYTES = 128;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How often a leader asks whether members have moved. */
@@ -206,7 +193,7 @@ final class RaftDriver implements Task {
         if (quiescence != null) {
             quiescence.arrived(message);
         }
-        boolean taken = ours && peers.offer(new Arrived(message, sizeOf(message)));
+        boolean taken = ours && peers.offer(PeerEvent.Arrived.of(message));
         if (!taken) {
             droppedMessages.incrementAndGet();
         }
@@ -216,15 +203,13 @@ final class RaftDriver implements Task {
     /** Notes that the transport can't reach a peer. May be dropped. From any thread. */
     void unreachable(NodeId peer) {
         if (!peer.equals(self)) {
-            peers.offer(new Unreachable(peer, MESSAGE_OVERHEAD_BYTES));
+            peers.offer(new PeerEvent.Unreachable(peer));
         }
     }
 
     /** Takes the health report of a peer. May be dropped. From any thread. */
     void report(NodeId peer, byte[] bytes) {
-        HealthReport.decode(bytes)
-                .ifPresent(report ->
-                        peers.offer(new Reported(peer, report, MESSAGE_OVERHEAD_BYTES + (long) bytes.length)));
+        HealthReport.decode(bytes).ifPresent(report -> peers.offer(new PeerEvent.Reported(peer, report, bytes.length)));
     }
 
     /** Takes a proposal, a linearizable read or an administrator's request. From any thread. */
@@ -452,15 +437,15 @@ final class RaftDriver implements Task {
             if (core.role() == Role.LEADER && health.isDiskStalled()) {
                 // Without answers it steps down. It learns of its successor then.
                 droppedMessages.incrementAndGet();
-            } else if (event instanceof Arrived arrived) {
+            } else if (event instanceof PeerEvent.Arrived arrived) {
                 stepSparingTheDisk(arrived.message());
                 if (quiescence != null) {
                     quiescence.stepped(arrived.message());
                 }
-            } else if (event instanceof Unreachable unreachable) {
+            } else if (event instanceof PeerEvent.Unreachable unreachable) {
                 core.step(new Input.Unreachable(unreachable.peer()));
                 health.unreachable(unreachable.peer());
-            } else if (event instanceof Reported reported) {
+            } else if (event instanceof PeerEvent.Reported reported) {
                 health.received(reported.peer(), reported.report());
                 // An idle group may fall asleep right after this report.
                 progressNanos = time.tickedNanos() - PROGRESS_NANOS;
@@ -621,14 +606,5 @@ final class RaftDriver implements Task {
                 core.firstIndex(),
                 core.lastIndex(),
                 core.isRemoved());
-    }
-
-    private static long sizeOf(Message message) {
-        if (message instanceof Message.AppendEntries append) {
-            return MESSAGE_OVERHEAD_BYTES + Entries.sizeOf(append.entries());
-        }
-        return message instanceof Message.InstallSnapshot part
-                ? MESSAGE_OVERHEAD_BYTES + part.data().length
-                : MESSAGE_OVERHEAD_BYTES;
     }
 }

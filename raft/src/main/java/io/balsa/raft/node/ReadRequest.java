@@ -105,7 +105,7 @@ final class ReadRequest extends Request {
     /** Gives the watcher an answer after which others follow; false if it takes no more. */
     boolean tell(ClientResponse.Answer answer, long nowNanos) {
         toldNanos = nowNanos;
-        return watcher.take(answer);
+        return !isAnswered() && watcher.take(answer);
     }
 
     /** Moves the end of its time if the watcher has had an answer since that was set. Not while the read is in a sorted set. */

@@ -45,24 +45,18 @@ final class Succession {
     /**
      * The voter to which a sick leader should hand over now, if any.
      *
-     * <p>Some slowness follows the leadership, as that of expensive reads does. It shows in a former leader that is fast again, and handing over
-     * would only pass it on. A mute follower may be as slow as the leader. In both cases only a leader that is stuck gives up.
+     * <p>Some slowness follows the leadership, as that of expensive reads does, and must not send it round in circles. So a member that has resigned
+     * takes over only from a leader that is stuck or corrupt. A mute follower may be as slow as the leader, and gets a single try.
      */
     static Optional<NodeId> successorOfSick(Vitals own, boolean hasResigned, Collection<Follower> followers) {
-        boolean isDefective = own.isDefective();
-        List<Follower> better = voters(followers).stream()
-                .filter(follower ->
-                        follower.keepsUp() && (isDefective || own.isOutrunBy(follower.report.orElseThrow())))
-                .toList();
-        boolean mustGo = isDefective || own.isStuck();
-        if (!mustGo
-                && better.stream()
-                        .anyMatch(follower -> follower.report.orElseThrow().hasResigned())) {
-            return Optional.empty();
-        }
-        return better.stream()
+        boolean isUnfit = own.isDefective() || own.blocksCommands();
+        boolean mustGo = own.isDefective() || own.isStuck();
+        return voters(followers).stream()
+                .filter(Follower::keepsUp)
+                .filter(follower -> isUnfit || own.isOutrunBy(follower.report.orElseThrow()))
+                .filter(follower -> mustGo || !follower.report.orElseThrow().hasResigned())
                 .max(BY_FITNESS)
-                .or(() -> mustGo && !hasResigned ? bestMute(followers) : Optional.empty())
+                .or(() -> (isUnfit || mustGo) && !hasResigned ? bestMute(followers) : Optional.empty())
                 .map(follower -> follower.progress.id());
     }
 
@@ -92,9 +86,11 @@ final class Succession {
             return new Wait();
         }
         Follower follower = named.get();
-        // An operator may name a leader that is only behind. It hands over again if it does not catch up.
+        // If all followers are behind, an operator must still be able to move the leadership.
+        boolean mustCatchUp = request instanceof ClientRequest.ChangeMembership
+                || voters(followers).stream().anyMatch(other -> other.canServe(appliedIndex));
         return follower.report
-                .filter(report -> report.problem().isPresent() || request instanceof ClientRequest.ChangeMembership)
+                .filter(report -> mustCatchUp || report.problem().isPresent())
                 .<Verdict>map(report -> new Reject(report.problem()
                         .map(Health.Finding::detail)
                         .orElse("node " + follower.progress.id() + " has not caught up: it has applied "

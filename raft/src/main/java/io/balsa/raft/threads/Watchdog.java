@@ -41,7 +41,9 @@ final class Watchdog {
         }
         LockSupport.unpark(exiting);
         try {
-            exiting.join(JOIN_MILLIS);
+            if (!exiting.equals(Thread.currentThread())) {
+                exiting.join(JOIN_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

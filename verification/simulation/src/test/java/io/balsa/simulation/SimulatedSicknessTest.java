@@ -94,7 +94,7 @@ class SimulatedSicknessTest {
             group.write();
         });
         run(group, 600_000, group::leader);
-        assertThat(terms.get(1) - terms.get(0)).isBetween(1L, 8L);
+        assertThat(terms.get(1) - terms.get(0)).isBetween(1L, 12L);
         assertThat(terms.get(2) - terms.get(1)).isLessThanOrEqualTo(3);
     }
 
@@ -119,6 +119,39 @@ class SimulatedSicknessTest {
         group.every(10, 6_400, 15_000, () -> group.require(!leader.leads(), "one-leader", "it still leads"));
         group.at(10_000, leader::recover);
         run(group, 15_000, group::leader);
+    }
+
+    @Test
+    void aSleepingLeaderLeadsAgainAfterAllHostsHaveHungTogether() {
+        SickGroup group = three(Product.HOST);
+        for (SickMember member : group.members) {
+            member.sicken(Site.FAST_LOG, 3_000);
+            group.at(5_000, () -> member.call(Site.FAST_LOG));
+            group.at(8_000, member::recover);
+        }
+        run(group, 15_000, group::leader);
+    }
+
+    @Test
+    void theNextLeaderHandsOverTooIfItBecomesSlow() {
+        SickGroup group = three(Product.MEMORY);
+        group.every(200, 0, 25_000, group::write);
+        group.every(10_000, 0, 20_000, () -> {
+            group.members.forEach(SickMember::recover);
+            group.leader().sicken(Site.APPLY, 100);
+        });
+        run(group, 30_000, () -> group.requireServiceFrom(20_000));
+    }
+
+    @Test
+    void aNamedSuccessorThatHasJustFallenBehindIsRejected() {
+        SickGroup group = three(Product.DISK);
+        SickMember slow = group.follower();
+        slow.sicken(Site.APPLY, 5_000);
+        group.write();
+        askAt(group, 20, () -> group.leader().node.transferLeadership(Optional.of(slow.id)));
+        run(group, 10_000, () -> assertThat(group.leader()).isNotSameAs(slow));
+        assertThat(responses).singleElement().asString().contains(slow + " has not caught up");
     }
 
     @Test

@@ -38,7 +38,7 @@ final class CommandOrder {
 
     private long lastOrdinary;
 
-    /** The last rejection by a busy server, since there was last no command; null without one. */
+    /** The last rejection by an overloaded leader; null once the window was empty, or that leader is gone. */
     private FailedAttempts backpressure;
 
     private boolean isBlocked;
@@ -107,7 +107,9 @@ final class CommandOrder {
         if (!failed.isSent) {
             return true;
         }
-        backpressure = failed.isBusy() ? failed.reasons() : null;
+        if (failed.isOverloaded || !failed.isBusy()) {
+            backpressure = failed.isOverloaded ? failed.reasons() : null;
+        }
         boolean isFirst = failed == first;
         next = isFirst ? failed.later : failed;
         for (WindowCall call = next; call != null && call.isSent; call = call.later) {

@@ -2,6 +2,7 @@ package io.balsa.raft.client.engine;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -27,6 +28,9 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     boolean isSent;
     long lastWrite;
     long lastOrdinary;
+
+    /** Whether the last response was that of an overloaded state. */
+    boolean isOverloaded;
 
     private final CommandWindow window;
     private final CommandOrder order;
@@ -77,6 +81,7 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     @Override
     ClientResponse interpret(String address, ClientResponse response) {
         givesUp = false;
+        isOverloaded = response instanceof ClientResponse.Busy && response.equals(ApplyCost.OVERLOADED);
         verdict = response instanceof ClientResponse.Applied applied ? entrant.judge(applied) : Entrant.Verdict.FINAL;
         if (verdict == Entrant.Verdict.FINAL) {
             return response;
@@ -147,7 +152,7 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         if (isOrdered && order.goBackTo(this)) {
             return true;
         }
-        if (isBusy() && isTooLateForQueue()) {
+        if (isOverloaded && isTooLateForQueue()) {
             shed(reasons());
         }
         return hasEnded();

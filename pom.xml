@@ -525,6 +525,8 @@
               <include>io/balsa/raft/port/CommandFailedException.java</include>
               <include>io/balsa/raft/port/Credentials.java</include>
               <include>io/balsa/raft/port/DiskState.java</include>
+              <include>io/balsa/raft/port/Verifiable.java</include>
+              <include>io/balsa/raft/port/Verification.java</include>
               <include>io/balsa/raft/port/NodeStatus.java</include>
               <include>io/balsa/raft/port/ReadConsistency.java</include>
               <include>io/balsa/raft/port/Responses.java</include>

@@ -46,6 +46,8 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.storage to
             io.balsa.statemachine;
+    exports io.balsa.raft.verify to
+            io.balsa.statemachine;
     // Puts nodes together; applications use RaftGroup.
     exports io.balsa.raft.assembly to
             io.balsa.statemachine;

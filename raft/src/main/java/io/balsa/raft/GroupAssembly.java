@@ -14,10 +14,19 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import java.util.concurrent.CompletableFuture;
+import io.balsa.raft.verify.GroupMarkers;
+import io.balsa.raft.verify.LocalReplica;
+import io.balsa.raft.verify.Verifier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
 final class GroupAssembly<M> {
+    /** A quick state is applied on the thread that also sends heartbeats. */
+    private static final Duration MAX_QUICK_HOLD = Duration.ofMillis(100);
+
     private final GroupDescription<?> description;
     private final GroupPort port;
     private final String group;
@@ -25,6 +34,7 @@ final class GroupAssembly<M> {
     private final FunctionReads<M> reads;
     private final LeaderListeners leaders;
     private final GroupMachine machine;
+    private final LocalReplica verified;
     private final OpenParts parts;
     private final Replica<M> replica;
     private final String name;
@@ -34,15 +44,12 @@ final class GroupAssembly<M> {
      * @param group the name under which the other members know the group
      * @param parts closes the calls. They are added before the node, so they are closed after it: answers that the node
      *     still gives reach the application
+     * @param member this replica's id in the group, which is not its name after it has rejoined
      */
-    GroupAssembly(GroupDescription<?> description, GroupPort port, String group, Replica<M> replica, OpenParts parts) {
-        this(description, description.id, port, group, replica, parts);
-    }
-
-    /** @param member this replica's id in the group */
     GroupAssembly(
             GroupDescription<?> description,
             NodeId member,
+            Optional<Path> directory,
             GroupPort port,
             String group,
             Replica<M> replica,
@@ -56,7 +63,21 @@ final class GroupAssembly<M> {
                 member, task -> port.executor().execute(() -> activities.run(Part.LISTENER, false, task)));
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
-        this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders, activities);
+        this.verified = new LocalReplica(
+                new LocalReplica.Settings(
+                        member,
+                        name,
+                        directory,
+                        LocalReplica.balsaVersion() + " with application version " + description.applicationVersion
+                                + (replica.store().isPresent() ? " on disk" : " in memory"),
+                        description.hasQuickState ? MAX_QUICK_HOLD : LocalReplica.MAX_HOLD,
+                        description.wayOut()),
+                replica::verifiable);
+        if (replica.store().isEmpty()) {
+            // Closing a store waits for its digest anyway.
+            parts.keep("digest", verified::awaitEnd);
+        }
+        this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
     }
@@ -107,12 +128,30 @@ final class GroupAssembly<M> {
                 parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
         parts.keep("checks", port.states().eachSecond(member::claimIfPreferred));
         peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
-        port.clients().begin(group, serviceOf(node, options, peers));
+        SessionSupport support = new SessionSupport(replica.sessions(), node, peers.transports());
+        Verifier verifier = parts.keep(
+                "verifier",
+                Verifier.start(
+                        node,
+                        verified,
+                        peers.transports().memberMessages(),
+                        group,
+                        new GroupMarkers(node, replica.sessions(), () -> support.response(0))));
+        port.clients().begin(group, serviceOf(node, verifier.before(node), options, support));
         // The last part is closed first, so the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         GroupFacts facts = new GroupFacts(group, port.tls().context(), parts);
         return new RaftGroup<>(
-                name, node, facts, calls, reads, leaders, peers.versions(), description.requestTimeout, close);
+                name,
+                node,
+                facts,
+                calls,
+                reads,
+                leaders,
+                peers.versions(),
+                timeout -> verifier.verify(timeout, port.executor()),
+                description.requestTimeout,
+                close);
     }
 
     /** A follower whose validator hangs must still direct clients to the leader, which validates their commands itself. */
@@ -125,23 +164,17 @@ final class GroupAssembly<M> {
                 : validation.submit(request);
     }
 
-    private RaftService serviceOf(RaftNode node, RaftOptions options, GroupPeers peers) {
+    private RaftService serviceOf(RaftNode node, RaftService service, RaftOptions options, SessionSupport support) {
         RaftService validated = description
                 .validator
                 .<RaftService>map(validator -> parts.keep(
                         "validator",
-                        CommandValidation.before(
-                                node,
+                        CommandValidation.before(service,
                                 command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
                                 options,
                                 port.states().newSlot())))
                 .map(validation -> unlessHung(validation, node, options))
-                .orElse(node);
-        return new GroupQueries<>(
-                validated,
-                reads,
-                new SessionSupport(replica.sessions(), node, peers.transports()),
-                replica,
-                options.maxCommandBytes());
+                .orElse(service);
+        return new GroupQueries<>(validated, reads, support, replica, options.maxCommandBytes());
     }
 }

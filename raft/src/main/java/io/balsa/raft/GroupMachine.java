@@ -5,6 +5,7 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
+import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.CommandFailedException;
@@ -17,6 +18,7 @@ import io.balsa.raft.storage.FormerLog;
 import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
+import io.balsa.raft.verify.LocalReplica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,7 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /** The application's state as its node sees it: on which threads it runs, and who is told of its progress and its failures. */
-final class GroupMachine implements HostedMachine {
+final class GroupMachine implements HostedMachine, Divergence.Source {
     private static final byte[] EMPTY = new byte[0];
 
     private final String name;
@@ -43,6 +45,7 @@ final class GroupMachine implements HostedMachine {
     private final StateThreads threads;
     private final Activities activities;
     private final LeaderListeners listeners;
+    private final LocalReplica verified;
     private Optional<HostHeartbeats.Replica> heartbeats = Optional.empty();
     private Executor hardStateThreads = Runnable::run;
     private String groupName = "";
@@ -55,7 +58,8 @@ final class GroupMachine implements HostedMachine {
             FunctionReads<?> reads,
             StateThreads threads,
             LeaderListeners listeners,
-            Activities activities) {
+            Activities activities,
+            LocalReplica verified) {
         this.name = name;
         this.description = description;
         this.replica = replica;
@@ -66,6 +70,7 @@ final class GroupMachine implements HostedMachine {
         this.threads = threads;
         this.activities = activities;
         this.listeners = listeners;
+        this.verified = verified;
     }
 
     @Override
@@ -136,7 +141,12 @@ final class GroupMachine implements HostedMachine {
 
     @Override
     public List<byte[]> applyAll(List<LogEntry> entries) {
-        return disk.orElseThrow().applyAll(entries);
+        return verified.applyAll(entries, disk.orElseThrow()::applyAll);
+    }
+
+    @Override
+    public Optional<Divergence> divergence() {
+        return verified.divergence();
     }
 
     @Override
@@ -161,6 +171,7 @@ final class GroupMachine implements HostedMachine {
 
     @Override
     public void restore(InputStream input) throws IOException {
+        verified.restoring();
         if (isOnDisk()) {
             restoreState(input);
         } else {
@@ -191,7 +202,9 @@ final class GroupMachine implements HostedMachine {
             return machine.apply(entry);
         }
         GroupSessions.Step step = sessions.take(entry);
-        return sessions.respond(step, execute(step.entry()));
+        byte[] response = sessions.respond(step, execute(step.entry()));
+        verified.applied(entry);
+        return response;
     }
 
     private byte[] execute(LogEntry entry) {

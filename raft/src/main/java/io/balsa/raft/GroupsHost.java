@@ -358,7 +358,7 @@ final class GroupsHost implements AutoCloseable {
         OpenParts own = member.parts;
         NodeId id = entry.replica().orElseThrow();
         String wireName = entry.incarnation().wireName(group);
-        GroupAssembly<M> assembly = new GroupAssembly<>(description, id, port, group, replica, own);
+        GroupAssembly<M> assembly = new GroupAssembly<>(description, id, directoryOf(group), port, group, replica, own);
         NodeData.Storage storage = files.isPresent() ? openStorage(own, group, id) : new NodeMemory().storage();
         StateKind kind = replica.kindIn(directoryOf(group));
         directoryOf(group).ifPresent(directory -> kind.check(directory, storage.log(), storage.snapshots()));

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
@@ -23,6 +24,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.port.Transport;
+import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.GroupLayout;
 import java.time.Duration;
 import java.util.Map;
@@ -61,6 +63,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     private final FunctionReads<M> reads;
     private final LeaderListeners leaders;
     private final ApplicationVersions versions;
+    private final Function<Duration, CompletableFuture<Verification>> verifier;
     private final Duration requestTimeout;
     private final Runnable closeAll;
     private final CompletableFuture<Void> halted;
@@ -73,6 +76,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             FunctionReads<M> reads,
             LeaderListeners leaders,
             ApplicationVersions versions,
+            Function<Duration, CompletableFuture<Verification>> verifier,
             Duration requestTimeout,
             Runnable closeAll) {
         this.node = node;
@@ -81,6 +85,7 @@ public final class RaftGroup<M> implements AutoCloseable {
         this.reads = reads;
         this.leaders = leaders;
         this.versions = versions;
+        this.verifier = verifier;
         this.requestTimeout = requestTimeout;
         this.closeAll = closeAll;
         // The future completes only after all calls know of the halt.
@@ -256,6 +261,17 @@ public final class RaftGroup<M> implements AutoCloseable {
      */
     public int lowestApplicationVersion() {
         return versions.lowestOf(node.members());
+    }
+
+    /**
+     * Compares the states of all members at one log index, which follows every command that was acknowledged before this call. The state must be
+     * {@link io.balsa.raft.port.Verifiable}. A member that differs reports it until it is rebuilt or agrees in a later verification. Nothing is erased.
+     *
+     * @param timeout positive. A member that has no digest shortly before it ends is not compared
+     * @return fails with a {@link NotAppliedException} if no leader responds for 10 s, or there is no result in time
+     */
+    public CompletableFuture<Verification> verify(Duration timeout) {
+        return verifier.apply(timeout);
     }
 
     /** The status of this member and of the group, as this member knows it. */
@@ -468,10 +484,10 @@ public final class RaftGroup<M> implements AutoCloseable {
 
         private RaftGroup<M> start(
                 NodeParts parts, Replica<M> replica, Map<NodeId, HostAndPort> members, RaftOptions options) {
-            HostAndPort own = members.get(id);
-            GroupPort port = GroupPort.open(
-                    this, parts.identity(own.toString()), parts.threads(), parts.runner()::beforeSync, parts.all());
-            GroupAssembly<M> assembly = new GroupAssembly<>(this, port, ONLY_GROUP, replica, parts.all());
+            NodeIdentity identity = parts.identity(members.get(id).toString());
+            GroupPort port = GroupPort.open(this, identity, parts.threads(), parts.runner()::beforeSync, parts.all());
+            GroupAssembly<M> assembly = new GroupAssembly<>(
+                    this, identity.nodeId(), settings.dataDirectory(), port, ONLY_GROUP, replica, parts.all());
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
             port.clients().serveOnly(ONLY_GROUP);
             connections.serve(port.clients());

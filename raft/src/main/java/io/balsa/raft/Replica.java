@@ -3,10 +3,12 @@ package io.balsa.raft;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.StateKind;
+import io.balsa.raft.verify.StoreDigest;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -82,6 +84,21 @@ record Replica<M>(
     /** See {@link DiskMachine#openedIndex}; 0 for a state in memory. */
     long openedIndex() {
         return machine instanceof DiskMachine<?> disk ? disk.openedIndex() : 0;
+    }
+
+    /** The current state, if it has a digest. A store stays open while that runs. */
+    Optional<Verifiable> verifiable() {
+        M current = state.get();
+        if (current == null) {
+            // A checkpoint is being installed, and no entry is applied before its store has opened.
+            return Optional.of(digest -> {
+                throw new IllegalStateException("the store is closed");
+            });
+        }
+        if (!(current instanceof Verifiable verifiable)) {
+            return Optional.empty();
+        }
+        return Optional.of(store.isEmpty() ? verifiable : new StoreDigest<>(verifiable, store.get()));
     }
 
     Optional<HostedMachine> disk() {

@@ -13,9 +13,17 @@ public interface Verifiable {
      * returns or calls {@link Digest#resumeCommands}. So a large state opens a point-in-time view, resumes the commands, and then reads the view.
      *
      * <p>If commands have waited for one second, the digest is cancelled. One second later they resume even if this method is still running. A
-     * store is not closed while it runs.
+     * store is not closed while it runs. With {@code quickState}, both limits are 100 ms.
      */
     void digest(Digest digest) throws Exception;
+
+    /**
+     * Whether commands may resume beside a cancelled {@link #digest} that has not returned. Default: true. Return false if a concurrent read could
+     * corrupt the state; a digest that hangs then stops the commands of its member.
+     */
+    default boolean isDigestAbandonable() {
+        return true;
+    }
 
     /** A hash of records that does not depend on their order. For the thread that runs {@link Verifiable#digest}. */
     interface Digest {

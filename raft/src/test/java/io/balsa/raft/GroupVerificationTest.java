@@ -1,0 +1,129 @@
+package io.balsa.raft;
+
+import static io.balsa.raft.Words.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.port.Verifiable;
+import io.balsa.raft.port.Verification;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Digests that are slow, hang or fail on all members at once. The server's {@code VerifyCommandTest} has the replicas that differ. */
+@Tag("slow")
+class GroupVerificationTest extends GroupFixture {
+    private final Members members = new Members("n1", "n2", "n3");
+    private final AtomicInteger digests = new AtomicInteger();
+    private volatile Verifiable fault = digest -> {};
+
+    private final class Store extends WordStore implements Verifiable {
+        Store(Path directory) throws IOException {
+            super(directory);
+        }
+
+        @Override
+        public void digest(Digest digest) throws Exception {
+            List<String> view = List.copyOf(words);
+            digests.incrementAndGet();
+            fault.digest(digest);
+            view.forEach(digest::add);
+        }
+    }
+
+    private List<RaftGroup<Store>> startAll(int versionOfN3) {
+        List<RaftGroup<Store>> all = members.addresses.keySet().stream()
+                .map(id -> start(members.withoutHandover(id, data)
+                        .applicationVersion(id.equals("n3") ? versionOfN3 : 0)
+                        .diskState(Store::new)))
+                .toList();
+        all.forEach(member -> member.awaitReady(TIMEOUT));
+        return all;
+    }
+
+    @Test
+    void commandsProceedBesideADigestAndCallsShareIt() throws Exception {
+        CountDownLatch gate = newGate();
+        fault = digest -> {
+            digest.resumeCommands();
+            gate.await();
+        };
+        RaftGroup<Store> group = startAll(0).get(1);
+        CompletableFuture<Verification> first = group.verify(TIMEOUT);
+        await(() -> digests.get() == 3);
+        get(group.propose(command("tea")));
+        List<CompletableFuture<Verification>> later =
+                Stream.generate(() -> group.verify(TIMEOUT)).limit(15).toList();
+        assertThatThrownBy(() -> get(group.verify(TIMEOUT))).hasCauseInstanceOf(BusyException.class);
+        gate.countDown();
+
+        assertThat(get(first).isConsistent()).isTrue();
+        for (CompletableFuture<Verification> call : later) {
+            assertThat(get(call).isConsistent()).isTrue();
+            assertThat(get(call).index()).isGreaterThan(get(first).index() + 1);
+        }
+        assertThat(digests).hasValueLessThan(3 * later.size());
+        assertThat(get(group.<List<String>>read(store -> List.copyOf(store.words))))
+                .containsExactly("tea");
+    }
+
+    @Test
+    void aDigestThatThrowsOrHangsStopsNobody() throws Exception {
+        List<RaftGroup<Store>> all = startAll(0);
+        fault = digest -> {
+            throw new StackOverflowError("planted");
+        };
+        assertNotCompared(all.get(0), "planted");
+        CountDownLatch gate = newGate();
+        fault = digest -> gate.await();
+        assertNotCompared(all.get(1), "call resumeCommands()");
+        assertNotCompared(all.get(2), "an earlier digest has not returned");
+
+        assertThat(digests).hasValue(6);
+        get(all.get(0).propose(command("tea")));
+        for (RaftGroup<Store> member : all) {
+            assertThat(get(member.<List<String>>read(store -> List.copyOf(store.words))))
+                    .containsExactly("tea");
+        }
+    }
+
+    private static void assertNotCompared(RaftGroup<?> group, String reason) throws Exception {
+        assertThat(get(group.verify(TIMEOUT)).members()).allSatisfy(member -> {
+            assertThat(member.status()).isEqualTo(Verification.Status.NOT_COMPARED);
+            assertThat(member.detail()).contains(reason);
+        });
+    }
+
+    @Test
+    void anotherApplicationVersionIsNotCompared() throws Exception {
+        List<RaftGroup<Store>> all = startAll(2);
+        get(all.get(2).read(store -> store.words.add("another format")));
+
+        Verification result = get(all.get(0).verify(TIMEOUT));
+        assertThat(result.differing()).isEmpty();
+        assertThat(result.members().get(2).detail()).contains("application version 2");
+    }
+
+    @Test
+    void aCallSaysWhatIsMissing() throws Exception {
+        RaftGroup<Words> alone = start(new Members("n0").builder("n0", data).state(Words::new));
+        alone.awaitReady(TIMEOUT);
+        assertNotCompared(alone, "does not implement Verifiable");
+
+        RaftGroup<Store> leaderless = start(members.builder("n1", data).diskState(Store::new));
+        assertThatThrownBy(() -> get(leaderless.verify(Duration.ofMillis(50)))).hasMessageContaining("needs a leader");
+        CompletableFuture<Verification> pending = leaderless.verify(TIMEOUT);
+        leaderless.close();
+        assertThatThrownBy(() -> get(pending)).hasCauseInstanceOf(NotAppliedException.class);
+        assertThatThrownBy(() -> get(leaderless.verify(TIMEOUT))).hasMessageContaining("closed");
+    }
+}

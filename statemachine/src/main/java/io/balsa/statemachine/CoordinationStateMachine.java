@@ -5,6 +5,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.Verifiable;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Query;
@@ -32,11 +33,14 @@ import java.util.function.LongSupplier;
  * ends ({@link Expiry}). The command is executed, unless it was executed before. Free locks are granted to waiters. Parked reads that now
  * have an answer get it.
  */
-public final class CoordinationStateMachine implements StateMachine {
+public final class CoordinationStateMachine implements StateMachine, Verifiable {
     private static final byte[] NO_RESULT = {};
 
     /** The earlier values of keys take up to 1/16 of the room for the state, beside it. */
     private static final int SHARE_OF_HISTORY = 16;
+
+    /** A digest retains overwritten values up to 1/16 of the limit of the state. */
+    private static final int SHARE_OF_DIGEST = 16;
 
     private final StateMachineLimits limits;
     private final ParkedReads parkedReads;
@@ -221,6 +225,20 @@ public final class CoordinationStateMachine implements StateMachine {
     public Snapshot cutSnapshot() {
         progress.snapshotTaken();
         return StateSnapshot.of(state);
+    }
+
+    @Override
+    public void digest(Digest digest) throws IOException {
+        try (StateSnapshot view = StateSnapshot.of(state)) {
+            digest.resumeCommands();
+            view.addTo(digest, maxStateBytes / SHARE_OF_DIGEST);
+        }
+    }
+
+    /** False: the cut is quick, and must not overlap with an entry. */
+    @Override
+    public boolean isDigestAbandonable() {
+        return false;
     }
 
     @Override

@@ -33,8 +33,13 @@ final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
+    /** Takes the records of a state. */
+    interface Sink {
+        void write(SnapshotRecord record) throws IOException;
+    }
+
     /** Writes a snapshot, one record after the other. */
-    static final class Writer {
+    static final class Writer implements Sink {
         private final CRC32C checksum = new CRC32C();
         private final DataOutputStream data;
         private final CodedOutputStream coded;
@@ -50,7 +55,8 @@ final class SnapshotCodec {
             data.writeInt(version);
         }
 
-        void write(SnapshotRecord record) throws IOException {
+        @Override
+        public void write(SnapshotRecord record) throws IOException {
             int length = record.getSerializedSize();
             coded.write((byte) (length >>> 24));
             coded.write((byte) (length >>> 16));

@@ -11,7 +11,7 @@ interface SnapshotSection {
     boolean anyMatch(Predicate<SnapshotRecord> condition);
 
     /** Writes the records, and releases what was retained for them. Only once. */
-    void writeTo(SnapshotCodec.Writer writer) throws IOException;
+    void writeTo(SnapshotCodec.Sink writer) throws IOException;
 
     /** The heap that is in use only because of this section. Callable from any thread. */
     default long retainedBytes() {
@@ -35,7 +35,7 @@ interface SnapshotSection {
             }
 
             @Override
-            public void writeTo(SnapshotCodec.Writer writer) throws IOException {
+            public void writeTo(SnapshotCodec.Sink writer) throws IOException {
                 for (T row : rows) {
                     writer.write(encoder.apply(row));
                 }

@@ -1,6 +1,8 @@
 package io.balsa.statemachine;
 
+import com.google.protobuf.CodedOutputStream;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.Verifiable;
 import io.balsa.statemachine.proto.SnapshotHead;
 import io.balsa.statemachine.proto.SnapshotRecord;
 import java.io.IOException;
@@ -113,11 +115,43 @@ final class StateSnapshot implements StateMachine.Snapshot {
     @Override
     public void writeTo(OutputStream output) throws IOException {
         SnapshotCodec.Writer writer = new SnapshotCodec.Writer(output, format());
+        writeRecords(writer);
+        writer.finish();
+    }
+
+    /**
+     * Adds the records to a digest, in place of {@link #writeTo}.
+     *
+     * @param maxRetainedBytes the digest fails beyond this, since commands must not wait for it
+     */
+    void addTo(Verifiable.Digest digest, long maxRetainedBytes) throws IOException {
+        long[] position = {0};
+        writeRecords(record -> {
+            if (retainedBytes() > maxRetainedBytes) {
+                throw new IOException(
+                        "concurrent writes made it retain over " + maxRetainedBytes + " bytes; verify under less load");
+            }
+            SnapshotRecord comparable = record.hasSession() ? withoutResults(record) : record;
+            byte[] bytes = new byte[comparable.getSerializedSize()];
+            CodedOutputStream coded = CodedOutputStream.newInstance(bytes);
+            coded.useDeterministicSerialization();
+            comparable.writeTo(coded);
+            digest.add(position[0]++, bytes);
+        });
+    }
+
+    /** A stored result has the wording of the version that executed its command, which differs between members after a rolling upgrade. */
+    private static SnapshotRecord withoutResults(SnapshotRecord session) {
+        SnapshotRecord.Builder copy = session.toBuilder();
+        copy.getSessionBuilder().getResultsBuilderList().forEach(result -> result.clearResult());
+        return copy.build();
+    }
+
+    private void writeRecords(SnapshotCodec.Sink writer) throws IOException {
         writer.write(SnapshotRecord.newBuilder().setHead(head).build());
         for (SnapshotSection section : sections) {
             section.writeTo(writer);
         }
-        writer.finish();
     }
 
     @Override

@@ -263,7 +263,7 @@ final class StateTable<K, V> {
         }
 
         @Override
-        public void writeTo(SnapshotCodec.Writer writer) throws IOException {
+        public void writeTo(SnapshotCodec.Sink writer) throws IOException {
             Batch<K> batch;
             do {
                 synchronized (lock) {

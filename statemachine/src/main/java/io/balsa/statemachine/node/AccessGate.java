@@ -7,11 +7,13 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
+import io.balsa.raft.verify.VerifyRequests;
 import io.balsa.statemachine.access.AccessEvent;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.AccessRules;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.access.Demands;
+import io.balsa.statemachine.access.Right;
 import io.balsa.statemachine.access.UserRights;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +28,8 @@ import java.util.function.IntConsumer;
 // Each future that is returned completes with the last of its stages.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class AccessGate implements RaftService {
+    private static final Demand VERIFY = new Demand("verify", "", Set.of(Right.ADMINISTER));
+
     private final RaftService service;
     private final KnownRules rules;
     private final Logins logins;
@@ -121,6 +125,9 @@ final class AccessGate implements RaftService {
 
     /** What a request needs a right for. */
     Demand demandOf(ClientRequest request) {
+        if (VerifyRequests.matches(request)) {
+            return VERIFY;
+        }
         return request instanceof ClientRequest.ForPart forPart && parts.isPresent()
                 ? parts.get().demandOf(forPart)
                 : Demands.of(request);
@@ -128,7 +135,7 @@ final class AccessGate implements RaftService {
 
     /** The result that an answer has, for the observer. */
     String resultOf(ClientRequest request, ClientResponse.Answer answer) {
-        return request instanceof ClientRequest.ForPart forPart && parts.isPresent()
+        return request instanceof ClientRequest.ForPart forPart && !VerifyRequests.matches(request) && parts.isPresent()
                 ? parts.get().resultOf(forPart, answer.answer())
                 : "done";
     }

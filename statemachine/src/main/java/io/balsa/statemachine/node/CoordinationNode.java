@@ -5,6 +5,7 @@ import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
@@ -23,9 +24,11 @@ import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
+import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.raft.verify.Verifier;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
@@ -62,6 +65,7 @@ public final class CoordinationNode implements AutoCloseable {
     private final Optional<TlsContext> tls;
     private final CoordinationStateMachine stateMachine;
     private final MemoryBudget memory;
+    private final Verifier verifier;
     private final Runnable closeAll;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -76,6 +80,7 @@ public final class CoordinationNode implements AutoCloseable {
             Optional<TlsContext> tls,
             CoordinationStateMachine stateMachine,
             MemoryBudget memory,
+            Verifier verifier,
             Runnable closeAll) {
         this.clientAddress = clientAddress;
         this.node = node;
@@ -87,6 +92,7 @@ public final class CoordinationNode implements AutoCloseable {
         this.tls = tls;
         this.stateMachine = stateMachine;
         this.memory = memory;
+        this.verifier = verifier;
         this.closeAll = closeAll;
     }
 
@@ -210,6 +216,11 @@ public final class CoordinationNode implements AutoCloseable {
     /** Transfers the leadership; see {@link RaftNode#transferLeadership}. */
     public CompletableFuture<ClientResponse> transferLeadership(Optional<NodeId> target) {
         return node.transferLeadership(target);
+    }
+
+    /** Compares the states of all members at one log index; see {@link io.balsa.raft.RaftGroup#verify}. */
+    public CompletableFuture<Verification> verify(Duration timeout) {
+        return verifier.verify(timeout, ApplicationThreads.shared());
     }
 
     /** Opens a session with the default options; see {@link #openSession(SessionOptions)}. */

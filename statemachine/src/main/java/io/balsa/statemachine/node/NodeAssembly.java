@@ -21,10 +21,14 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.storage.StateKind;
+import io.balsa.raft.verify.LocalReplica;
+import io.balsa.raft.verify.VerifiedMachine;
+import io.balsa.raft.verify.Verifier;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import java.time.Duration;
@@ -106,9 +110,10 @@ final class NodeAssembly {
         transport.setForwarding();
         transport.setMaxStateBytes(description.maxStateBytes);
         transport.setCommandFormat(FormatVersions.COMMAND);
+        LocalReplica verified = replicaOf(stateMachine);
         RaftNode node =
                 parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
-                        .stateMachine(stateMachine)
+                        .stateMachine(new VerifiedMachine(stateMachine, verified))
                         .onRoleChange(description.roleListener)
                         .executor(ApplicationThreads.shared())
                         .daemon(description.daemon)
@@ -122,7 +127,11 @@ final class NodeAssembly {
                     new LostMembers(id, node::status, transport::onNewDisks, node::changeMembership).begin());
         }
         server.forwardAs(new LeaderConnections.Member(node::leader, transport, NodeSessions.GROUP, gate::forwarded));
-        service.node = Optional.of(node);
+        MemberMessages messages = description.memberMessages.apply(transport.memberMessages());
+        Verifier verifier = parts.keep(
+                "verifier",
+                Verifier.start(node, verified, messages, NodeSessions.GROUP, new CoordinationMarkers(node)));
+        service.node = Optional.of(verifier.before(node));
         server.tellLastIndex(() -> node.status().lastIndex());
         LOG.info("node {} of cluster {} takes clients at {}", id, settings.clusterId, clientAddress);
         NodeSessions sessions =
@@ -133,12 +142,26 @@ final class NodeAssembly {
                 sessions,
                 gate,
                 commands::complete,
-                description.memberMessages.apply(transport.memberMessages()),
+                messages,
                 commands.refusals(),
                 tls.context(),
                 stateMachine,
                 memory,
+                verifier,
                 parts::close);
+    }
+
+    private LocalReplica replicaOf(CoordinationStateMachine stateMachine) {
+        String wayOut = "stop it, run `balsa data discard`, start it, and run `balsa member restore " + id + "`";
+        return new LocalReplica(
+                new LocalReplica.Settings(
+                        id,
+                        "node " + id,
+                        settings.dataDirectory(),
+                        LocalReplica.balsaVersion(),
+                        LocalReplica.MAX_HOLD,
+                        wayOut),
+                () -> Optional.of(stateMachine));
     }
 
     private static Optional<CertificateLife> lifeOfCertificate(Tls tls) {
@@ -178,7 +201,7 @@ final class NodeAssembly {
 
     /** Passes requests to the node. The client port opens before the node exists, since the node needs the number of the port. */
     private static final class LateService implements RaftService {
-        private volatile Optional<RaftNode> node = Optional.empty();
+        private volatile Optional<RaftService> node = Optional.empty();
 
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {

@@ -17,6 +17,7 @@ import io.balsa.server.command.ServiceCommand;
 import io.balsa.server.command.StatusCommand;
 import io.balsa.server.command.TxnCommand;
 import io.balsa.server.command.UserCommand;
+import io.balsa.server.command.VerifyCommand;
 import io.balsa.server.command.offline.BackupCommand;
 import io.balsa.server.command.offline.CertificatesCommand;
 import io.balsa.server.command.offline.DataCommand;
@@ -52,6 +53,7 @@ final class CommandTree {
             PartitionCommand.class,
             StatusCommand.class,
             HealthCommand.class,
+            VerifyCommand.class,
             CapCommand.class,
             SimulateCommand.class,
             LogCommand.class,

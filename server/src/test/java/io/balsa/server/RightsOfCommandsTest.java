@@ -139,7 +139,8 @@ class RightsOfCommandsTest {
             Map.entry("user revoke", "administer | root admin"),
             Map.entry("user revoke-token", "administer | 1"),
             Map.entry("user token", "administer | root"),
-            Map.entry("user tokens", "administer | ")));
+            Map.entry("user tokens", "administer | "),
+            Map.entry("verify", "administer | ")));
 
     private static final ConcurrentLinkedQueue<AccessEvent> EVENTS = new ConcurrentLinkedQueue<>();
 

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -265,11 +266,16 @@ public class Cluster {
 
     /** Sends a request to the leader of the cluster, whatever the id of the cluster is. */
     <T> T administer(Function<RaftClient, CompletableFuture<T>> request) {
+        return administer(UnaryOperator.identity(), request);
+    }
+
+    /** The same, with other settings of the client. */
+    <T> T administer(UnaryOperator<RaftClient.Builder> settings, Function<RaftClient, CompletableFuture<T>> request) {
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(
                 timeout().toMillis());
         try (NetworkThreads threads = NetworkThreads.create("admin", 1)) {
             Function<HostAndPort, NettyRaftService> connector = connector(limits, threads);
-            try (RaftClient client = RaftClient.builder()
+            try (RaftClient client = settings.apply(RaftClient.builder())
                     .addresses(resolve().nodes().stream()
                             .map(HostAndPort::toString)
                             .toList())

@@ -181,11 +181,13 @@ public record ReleasedServer(Path classes) {
                 "17");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            // These two name all other classes, directly or not.
-            List<File> first = Stream.of("Balsa.java", "LogSetup.java")
-                    .map(name -> work.resolve("server/src/main/java/io/balsa/server")
-                            .resolve(name)
-                            .toFile())
+            // These name all other classes, directly or not. Early versions have no groups.
+            List<File> first = Stream.of(
+                            "server/src/main/java/io/balsa/server/Balsa.java",
+                            "server/src/main/java/io/balsa/server/LogSetup.java",
+                            "raft/src/main/java/io/balsa/raft/RaftGroup.java")
+                    .map(name -> work.resolve(name).toFile())
+                    .filter(File::exists)
                     .toList();
             assertThat(compiler.getTask(null, files, null, options, null, files.getJavaFileObjectsFromFiles(first))
                             .call())

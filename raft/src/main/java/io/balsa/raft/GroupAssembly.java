@@ -13,13 +13,13 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
-import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.verify.GroupMarkers;
 import io.balsa.raft.verify.LocalReplica;
 import io.balsa.raft.verify.Verifier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
@@ -77,7 +77,8 @@ final class GroupAssembly<M> {
             // Closing a store waits for its digest anyway.
             parts.keep("digest", verified::awaitEnd);
         }
-        this.machine = new GroupMachine(name, description, replica, reads, port.states(), leaders, activities, verified);
+        this.machine =
+                new GroupMachine(name, description, replica, reads, port.states(), leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
     }
@@ -169,7 +170,8 @@ final class GroupAssembly<M> {
                 .validator
                 .<RaftService>map(validator -> parts.keep(
                         "validator",
-                        CommandValidation.before(service,
+                        CommandValidation.before(
+                                service,
                                 command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
                                 options,
                                 port.states().newSlot())))

@@ -276,6 +276,9 @@ class VerifyCommandTest {
                 .containsEntry("consistent", false)
                 .containsEntry("differing", List.of("n3"));
         assertThat(divergenceOf("n1")).isEmpty();
+        Cli.Result health = balsa("health");
+        assertThat(health.exitCode()).as("%s", health).isNotZero();
+        assertThat(health.out()).contains("node n3 has failed a verification");
 
         node("n3").takeSnapshot().join();
         running.remove("n3").close();

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A member's own verdict on its progress. The measure is <em>lag</em>: how long entries wait for its log, and for its state.
@@ -210,7 +212,15 @@ public final class Vitals {
 
     /** Whether its data can't be trusted, or passed on. */
     public boolean isDefective() {
-        return conditions.get().stream().anyMatch(Health.Finding::isProblem);
+        return !defects().isEmpty();
+    }
+
+    /** The parts that make it {@linkplain #isDefective defective}. */
+    public Set<String> defects() {
+        return conditions.get().stream()
+                .filter(Health.Finding::isProblem)
+                .map(Health.Finding::part)
+                .collect(Collectors.toSet());
     }
 
     /**

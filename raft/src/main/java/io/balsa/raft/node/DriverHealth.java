@@ -184,7 +184,7 @@ final class DriverHealth {
 
     void received(NodeId from, HealthReport report) {
         if (core.role() == Role.LEADER) {
-            followers.received(from, report);
+            followers.received(from, report, vitals.defects());
             ofOthers = followers.findings();
         } else if (core.leader().equals(Optional.of(from))) {
             ofLeader = Optional.of(report);

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -30,17 +31,26 @@ final class FollowerReports {
         boolean isCurrent;
 
         private int silentPeriods;
+        /** The parts that are defective on the leader too. If all replicas differ, one must still be able to replace a leader that hangs. */
+        private Set<String> excused = Set.of();
 
         /** Whether only its log can be judged, since it or the transport knows no reports. */
         boolean isMute() {
             return silentPeriods > MAX_SILENT_PERIODS;
         }
 
+        Optional<Health.Finding> problem() {
+            return report.stream()
+                    .flatMap(known -> known.findings().stream())
+                    .filter(finding -> finding.isProblem() && !excused.contains(finding.part()))
+                    .findFirst();
+        }
+
         /** Whether it has no problem, and its log and its state have reached an index. */
         boolean canServe(long index) {
             return progress.matchIndex() >= index
-                    && report.filter(known -> known.appliedIndex() >= index
-                                    && known.problem().isEmpty())
+                    && report.filter(known ->
+                                    known.appliedIndex() >= index && problem().isEmpty())
                             .isPresent();
         }
 
@@ -105,10 +115,11 @@ final class FollowerReports {
         }
     }
 
-    void received(NodeId from, HealthReport report) {
+    void received(NodeId from, HealthReport report, Set<String> ownDefects) {
         Follower follower = followers.get(from);
         if (follower != null) {
             follower.report = Optional.of(report);
+            follower.excused = ownDefects;
             follower.isCurrent = report.appliedIndex() >= earlierAppliedIndex;
             follower.silentPeriods = 0;
         }

@@ -10,6 +10,7 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
+import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
@@ -23,6 +24,7 @@ import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,8 +176,15 @@ final class NodeMachinery {
         watch.announce(change);
     }
 
+    /** See {@link Vitals}. */
     private List<Health.Finding> conditions() {
-        return List.of();
+        List<Health.Finding> found = new ArrayList<>();
+        if (node.stateMachine instanceof Divergence.Source verified) {
+            verified.divergence()
+                    .ifPresent(differs -> found.add(
+                            Part.DIGEST.finding(node.id, true, "has failed a verification: " + differs.problem())));
+        }
+        return found;
     }
 
     private TaskSlot slot(String role, TaskKind kind) {

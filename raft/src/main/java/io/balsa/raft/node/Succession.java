@@ -53,7 +53,9 @@ final class Succession {
         boolean mustGo = own.isDefective() || own.isStuck();
         return voters(followers).stream()
                 .filter(Follower::keepsUp)
-                .filter(follower -> isUnfit || own.isOutrunBy(follower.report.orElseThrow()))
+                .filter(follower ->
+                        (isUnfit && follower.report.orElseThrow().problem().isEmpty())
+                                || own.isOutrunBy(follower.report.orElseThrow()))
                 .filter(follower -> mustGo || !follower.report.orElseThrow().hasResigned())
                 .max(BY_FITNESS)
                 .or(() -> (isUnfit || mustGo) && !hasResigned ? bestMute(followers) : Optional.empty())
@@ -90,8 +92,8 @@ final class Succession {
         boolean mustCatchUp = request instanceof ClientRequest.ChangeMembership
                 || voters(followers).stream().anyMatch(other -> other.canServe(appliedIndex));
         return follower.report
-                .filter(report -> mustCatchUp || report.problem().isPresent())
-                .<Verdict>map(report -> new Reject(report.problem()
+                .filter(report -> mustCatchUp || follower.problem().isPresent())
+                .<Verdict>map(report -> new Reject(follower.problem()
                         .map(Health.Finding::detail)
                         .orElse("node " + follower.progress.id() + " has not caught up: it has applied "
                                 + Math.min(report.appliedIndex(), follower.progress.matchIndex()) + " of "

@@ -179,7 +179,6 @@ public final class LocalReplica implements Divergence.Source {
         String found = own.detail() + " at index " + index;
         if (own.status() == Verification.Status.AGREES && divergence.isPresent()) {
             divergence = Optional.empty();
-            LOG.info("{}: its state agrees with the majority again, at index {}", settings.name(), index);
         } else if (own.status() == Verification.Status.DIFFERS) {
             divergence =
                     Optional.of(new Divergence(found + "; to rebuild it from the others, " + settings.wayOut(), true));
@@ -190,11 +189,6 @@ public final class LocalReplica implements Divergence.Source {
                             + " and run `balsa recover` on the data of the member that you trust",
                     false));
         }
-        logDivergence();
-    }
-
-    void logDivergence() {
-        divergence.ifPresent(found -> LOG.error("{}: {}", settings.name(), found.problem()));
     }
 
     private void save(long round) {

@@ -40,7 +40,6 @@ public final class Verifier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Verifier.class);
     private static final int MAX_CALLS = 16;
     private static final long TICK_MILLIS = 25;
-    private static final long REMINDER_MINUTES = 10;
     private static final Duration MAX_TIMEOUT = Duration.ofDays(7);
     private static final String CLOSED = "the node was closed";
 
@@ -84,7 +83,6 @@ public final class Verifier implements AutoCloseable {
     private CompletableFuture<ClientResponse> appended;
     private long calledNanos;
     private boolean isTicking;
-    private boolean isReminding;
 
     private Verifier(RaftNode node, LocalReplica replica, MemberMessages messages, String group, Markers markers) {
         this.node = node;
@@ -105,10 +103,6 @@ public final class Verifier implements AutoCloseable {
             RaftNode node, LocalReplica replica, MemberMessages messages, String group, Markers markers) {
         Verifier verifier = new Verifier(node, replica, messages, group, markers);
         messages.receive(verifier.topic, verifier.new Inbox());
-        if (replica.divergence().isPresent()) {
-            replica.logDivergence();
-            verifier.execute(verifier::remind);
-        }
         return verifier;
     }
 
@@ -238,7 +232,6 @@ public final class Verifier implements AutoCloseable {
                     if (replica.record(id, node.id(), result)) {
                         send(message.reply(Kind.RECORDED, ""));
                     }
-                    remind();
                 });
             default -> {
                 if (round != null) {
@@ -300,19 +293,6 @@ public final class Verifier implements AutoCloseable {
         callers.forEach(
                 (id, member) -> responses.put(id, new VerifyMessage(kind, node.id(), member, id, 0, text, data)));
         responses.values().forEach(this::send);
-    }
-
-    private void remind() {
-        if (!isReminding && replica.divergence().isPresent()) {
-            isReminding = true;
-            schedule(
-                    () -> {
-                        isReminding = false;
-                        replica.logDivergence();
-                        remind();
-                    },
-                    TimeUnit.MINUTES.toMillis(REMINDER_MINUTES));
-        }
     }
 
     private boolean send(VerifyMessage message) {

@@ -1,8 +1,5 @@
 package io.balsa.server.released;
 
-import java.io.DataInput;
-import io.balsa.raft.ReplicatedState;
-import java.io.DataOutput;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

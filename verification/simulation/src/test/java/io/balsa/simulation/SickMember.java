@@ -64,6 +64,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     final NodeId id;
     RaftNode node;
     boolean isCutOff;
+    boolean differs;
     /** Like a version without health reports. */
     boolean isMute;
 

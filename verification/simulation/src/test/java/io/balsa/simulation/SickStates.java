@@ -3,6 +3,7 @@ package io.balsa.simulation;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
@@ -42,12 +43,17 @@ final class SickStates {
         };
     }
 
-    private static class Counter extends CounterMachine {
+    private static class Counter extends CounterMachine implements Divergence.Source {
         final SickMember member;
         private final GroupSessions sessions = new GroupSessions();
 
         Counter(SickMember member) {
             this.member = member;
+        }
+
+        @Override
+        public Optional<Divergence> divergence() {
+            return Optional.of(new Divergence("it differs", false)).filter(any -> member.differs);
         }
 
         @Override

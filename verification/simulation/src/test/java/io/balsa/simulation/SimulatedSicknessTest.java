@@ -155,6 +155,28 @@ class SimulatedSicknessTest {
     }
 
     @Test
+    void aSleepingLeaderWhoseStateDiffersHandsOver() {
+        SickGroup group = three(Product.HOST);
+        SickMember sick = group.leader();
+        sick.differs = true;
+        run(group, 3_000, () -> assertThat(group.leader()).isNotSameAs(sick));
+        assertThat(group.leader().node.health().findingsOf(sick.id))
+                .singleElement()
+                .asString()
+                .contains("digest", "it differs");
+    }
+
+    @Test
+    void ifAllReplicasDifferALeaderThatHangsIsStillReplaced() {
+        SickGroup group = three(Product.MEMORY);
+        group.members.forEach(member -> member.differs = true);
+        group.at(5_000, () -> group.leader().sicken(Site.APPLY, SickMember.HANGS));
+        group.every(200, 0, 25_000, group::write);
+        group.at(25_000, () -> group.members.forEach(SickMember::recover));
+        run(group, 30_000, () -> group.requireServiceFrom(15_000));
+    }
+
+    @Test
     void aFormerLeaderGetsTheLeadershipBackOnlyAfterItHasRecovered() {
         SickGroup group = three(Product.HOST);
         SickMember sick = group.leader();

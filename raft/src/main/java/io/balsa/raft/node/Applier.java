@@ -47,6 +47,8 @@ final class Applier implements Task {
 
     private record Restore(ReceivedSnapshot snapshot) implements Work {}
 
+    private record Validate(Runnable action) implements Work {}
+
     private record TakeSnapshot() implements Work {}
 
     private static final int MAX_WORK_PER_TURN = 256;
@@ -162,6 +164,12 @@ final class Applier implements Task {
     void restore(ReceivedSnapshot snapshot) {
         restoring.incrementAndGet();
         submit(new Restore(snapshot));
+    }
+
+    /** Lets a store try a received checkpoint, which is the first step of restoring it. From any thread. */
+    void validate(Runnable action) {
+        restoring.incrementAndGet();
+        submit(new Validate(action));
     }
 
     /** Takes a snapshot of the present state, unless one is being written or the last attempt failed a moment ago. From any thread. */
@@ -327,6 +335,9 @@ final class Applier implements Task {
                 restoreNow(restore.snapshot());
                 restoring.decrementAndGet();
                 applied = true;
+            } else if (next instanceof Validate validate) {
+                validate.action().run();
+                restoring.decrementAndGet();
             } else if (next instanceof TakeSnapshot) {
                 snapshots.request();
             } else if (next instanceof LeadershipEnded ended) {

@@ -11,65 +11,109 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /** The followers that wait for a checkpoint of a state on disk. Used by {@link SnapshotTransfer} only. */
 final class CheckpointRequests {
-    /** The applier ignores a request for a snapshot while it writes another. */
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** How often to check whether the log has outgrown a request, or a backoff has expired. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private record Requested(Ready.Send send, CompletableFuture<SnapshotStorage.Source> source) {}
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private static final class Requested {
+        private final Ready.Send send;
+        private final long snapshotIndex;
+
+        /** Null during a backoff. */
+        private CompletableFuture<SnapshotStorage.Source> source;
+
+        Requested(Ready.Send send, long snapshotIndex) {
+            this.send = send;
+            this.snapshotIndex = snapshotIndex;
+        }
+    }
+
+    private record Backoff(long sinceNanos, long nanos) {}
 
     private final Checkpoints checkpoints;
-    private final SnapshotParts.FreshSnapshots fresh;
     private final Signal wakeup;
     private final Map<NodeId, Requested> waiting = new TreeMap<>();
-    private long retryNanos;
 
-    CheckpointRequests(Checkpoints checkpoints, SnapshotParts.FreshSnapshots fresh, Signal wakeup) {
+    /** A follower that rejects every checkpoint must not keep the leader's store busy. */
+    private final Map<NodeId, Backoff> backoffs = new TreeMap<>();
+
+    CheckpointRequests(Checkpoints checkpoints, Signal wakeup) {
         this.checkpoints = checkpoints;
-        this.fresh = fresh;
         this.wakeup = wakeup;
     }
 
-    void add(Ready.Send send, long nowNanos) {
-        CompletableFuture<SnapshotStorage.Source> source = checkpoints.request();
-        waiting.put(send.peer(), new Requested(send, source));
-        retryNanos = nowNanos;
-        CompletableFuture<?> unused = source.thenRun(wakeup::signal);
+    /** @param snapshotIndex the leader keeps the entries after it until this transfer ends */
+    void add(Ready.Send send, long snapshotIndex) {
+        waiting.put(send.peer(), new Requested(send, snapshotIndex));
     }
 
-    /** Passes on the checkpoints that are ready, and asks for a snapshot if others are not. */
+    /** Passes on the checkpoints that are ready. */
     void poll(long nowNanos, BiConsumer<Ready.Send, SnapshotStorage.Source> ready) {
         for (Requested request : List.copyOf(waiting.values())) {
-            if (request.source().isDone()) {
-                waiting.remove(request.send().peer());
-                ready.accept(request.send(), request.source().join());
+            Backoff backoff = backoffs.get(request.send.peer());
+            if (request.source == null && (backoff == null || nowNanos - backoff.sinceNanos() >= backoff.nanos())) {
+                request.source = checkpoints.request();
+                CompletableFuture<?> unused = request.source.thenRun(wakeup::signal);
+            }
+            if (request.source != null && request.source.isDone()) {
+                waiting.remove(request.send.peer());
+                ready.accept(request.send, request.source.join());
             }
         }
-        if (idleNanos(nowNanos) <= 0) {
-            retryNanos = nowNanos + RETRY_NANOS;
-            fresh.take();
+    }
+
+    /** The followers that have waited for so long that the log can't keep their entries. */
+    List<NodeId> outgrown(LongPredicate isObsolete) {
+        return waiting.values().stream()
+                .filter(request -> isObsolete.test(request.snapshotIndex))
+                .map(request -> request.send.peer())
+                .toList();
+    }
+
+    /** @param blamesSender whether the follower has rejected the checkpoints of no other member */
+    void rejectedBy(NodeId follower, boolean blamesSender, long nowNanos) {
+        Backoff last = backoffs.get(follower);
+        long nanos = last == null ? MIN_BACKOFF_NANOS : Math.min(MAX_BACKOFF_NANOS, 4 * last.nanos());
+        backoffs.put(follower, new Backoff(nowNanos, nanos));
+        if (blamesSender) {
+            checkpoints.rejectedBy(follower);
         }
+    }
+
+    void acceptedBy(NodeId follower) {
+        backoffs.remove(follower);
+        checkpoints.accepted();
     }
 
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }
 
-    long idleNanos(long nowNanos) {
-        return waiting.isEmpty() ? Long.MAX_VALUE : retryNanos - nowNanos;
+    long idleNanos() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : POLL_NANOS;
     }
 
     /** Withdraws the requests of these transfers. */
     void cancel(Predicate<Ready.Send> those) {
         for (Requested request : List.copyOf(waiting.values())) {
-            if (those.test(request.send())) {
-                waiting.remove(request.send().peer());
-                if (!request.source().cancel(false)) {
-                    request.source().join().close();
+            if (those.test(request.send)) {
+                waiting.remove(request.send.peer());
+                if (request.source != null && !request.source.cancel(false)) {
+                    request.source.join().close();
                 }
             }
         }
+    }
+
+    void close() {
+        checkpoints.stop();
+        cancel(send -> true);
     }
 }

@@ -140,12 +140,14 @@ final class SnapshotParts {
                     "this node can't write a snapshot; its log says why. Save the backup from another node"));
             return 1;
         }
-        fresh.take();
+        if (!(storage instanceof Checkpoints)) {
+            fresh.take();
+        }
         waitForSnapshot.add(request);
         return 0;
     }
 
-    /** An open checkpoint that is new enough. If there is none, the next snapshot makes one. */
+    /** An open checkpoint that is new enough. If there is none, it requests one. */
     private Optional<SnapshotDescription> checkpointFor(SnapshotPartRead request, Checkpoints checkpoints) {
         Optional<SnapshotDescription> usable = open.values().stream()
                 .map(opened -> opened.source.description())
@@ -164,6 +166,15 @@ final class SnapshotParts {
         if (!requested.isDone()) {
             return usable;
         }
+        if (requested.isCompletedExceptionally()) {
+            ClientResponse failed = requested
+                    .handle((none, failure) -> new ClientResponse.Unavailable(failure.getMessage()))
+                    .join();
+            requested = null;
+            request.answer(failed);
+            waitForSnapshot.forEach(waiting -> waiting.answer(failed));
+            return usable;
+        }
         Opened made = new Opened(requested.join());
         requested = null;
         made.usedNanos = clock.nanoTime();
@@ -173,9 +184,8 @@ final class SnapshotParts {
         return checkpointFor(request, checkpoints);
     }
 
-    /** Otherwise each snapshot would try to make a checkpoint, and fail if the store can't. */
     private void withdrawRequest() {
-        if (requested != null && !requested.cancel(false)) {
+        if (requested != null && !requested.cancel(false) && !requested.isCompletedExceptionally()) {
             close(new Opened(requested.join()));
         }
         requested = null;

@@ -2,11 +2,15 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Message;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.threads.Signal;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,15 +20,40 @@ import org.slf4j.LoggerFactory;
  * must be installed before the next one is received. Used by {@link SnapshotTransfer} only.
  */
 final class SnapshotReceiver implements AutoCloseable {
+    /** In place of an offset: the store can't use the checkpoint. Earlier versions ignore an offset beyond the end. */
+    static final long REJECTED = Long.MAX_VALUE;
+
+    /** The same after it has rejected that of another member. The fault is then probably its own, and no further leader should hand over. */
+    static final long REJECTED_AGAIN = REJECTED - 1;
+
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
     private final SnapshotStorage storage;
+    private final Signal wakeup;
     private SnapshotDescription description;
     private SnapshotStorage.Receiving receiving;
     private boolean failed;
 
-    SnapshotReceiver(SnapshotStorage storage) {
+    /** Null unless the store is trying the complete checkpoint. */
+    private Validation validation;
+
+    private record Validation(Message.InstallSnapshot lastPart, CompletableFuture<Boolean> isValid) {}
+
+    /** The sender of the first checkpoint that was rejected since one was accepted; null if there is none. */
+    private NodeId blamed;
+
+    /** The checkpoint that was rejected, until another transfer begins. */
+    private SnapshotDescription rejected;
+
+    /** @param wakeup signalled when {@link #poll} has a result */
+    SnapshotReceiver(SnapshotStorage storage, Signal wakeup) {
         this.storage = storage;
+        this.wakeup = wakeup;
+    }
+
+    /** The report to the core, once the store has tried a checkpoint. */
+    Optional<Input> poll() {
+        return validation != null && validation.isValid().isDone() ? take(validation.lastPart()) : Optional.empty();
     }
 
     /**
@@ -33,8 +62,13 @@ final class SnapshotReceiver implements AutoCloseable {
      * @return the report to the core; empty if the disk failed, so that the leader sends the part again later
      */
     Optional<Input> take(Message.InstallSnapshot part) {
+        if (validation != null && !validation.isValid().isDone()) {
+            return part.snapshot().equals(description)
+                    ? Optional.of(stored(part, description.sizeBytes()))
+                    : Optional.empty();
+        }
         try {
-            Input report = store(part);
+            Input report = validation == null ? store(part) : conclude();
             failed = false;
             return Optional.of(report);
         } catch (IOException | StorageException failure) {
@@ -53,6 +87,11 @@ final class SnapshotReceiver implements AutoCloseable {
     }
 
     private Input store(Message.InstallSnapshot part) throws IOException {
+        if (part.snapshot().equals(rejected) && part.offset() > 0) {
+            // The sender has missed or ignored the rejection. An offset would make it send the same files again.
+            return rejection(part);
+        }
+        rejected = null;
         if (!part.snapshot().equals(description)) {
             close();
             if (storage.latest().filter(part.snapshot()::equals).isPresent()) {
@@ -66,12 +105,37 @@ final class SnapshotReceiver implements AutoCloseable {
         if (fits) {
             receiving.store(part.data());
         }
-        if (receiving.nextOffset() == description.sizeBytes() && receiving.publish()) {
+        boolean isComplete = receiving.nextOffset() == description.sizeBytes();
+        if (isComplete && receiving instanceof Checkpoints.Incoming checkpoint) {
+            validation = new Validation(part, checkpoint.validate());
+            CompletableFuture<?> unused = validation.isValid().thenRun(wakeup::signal);
+        } else if (isComplete && receiving.publish()) {
             close();
             return new Input.SnapshotReceived(part.snapshot().metadata());
         }
+        return stored(part, receiving.nextOffset());
+    }
+
+    private Input conclude() throws IOException {
+        Message.InstallSnapshot part = validation.lastPart();
+        boolean isPublished = validation.isValid().join() && receiving.publish();
+        close();
+        if (isPublished) {
+            blamed = null;
+            return new Input.SnapshotReceived(part.snapshot().metadata());
+        }
+        blamed = blamed == null ? part.from() : blamed;
+        rejected = part.snapshot();
+        return rejection(part);
+    }
+
+    private Input rejection(Message.InstallSnapshot part) {
+        return stored(part, blamed.equals(part.from()) ? REJECTED : REJECTED_AGAIN);
+    }
+
+    private static Input stored(Message.InstallSnapshot part, long nextOffset) {
         return new Input.SnapshotChunkStored(
-                part.from(), part.term(), description.metadata().index(), receiving.nextOffset());
+                part.from(), part.term(), part.snapshot().metadata().index(), nextOffset);
     }
 
     private static boolean isIntact(Message.InstallSnapshot part) {
@@ -86,6 +150,7 @@ final class SnapshotReceiver implements AutoCloseable {
         SnapshotStorage.Receiving open = receiving;
         receiving = null;
         description = null;
+        validation = null;
         if (open != null) {
             open.close();
         }

@@ -89,7 +89,8 @@ final class SnapshotSender implements AutoCloseable {
         }
         heardNanos = nowNanos;
         long next = response.nextOffset();
-        if (next > acknowledged || isHeldBack) {
+        // A follower that has all of a checkpoint is verifying it, which takes long for a large one.
+        if (next > acknowledged || isHeldBack || next == description.sizeBytes()) {
             progressNanos = nowNanos;
         }
         // The same offset again means that a later part did not fit. A lower one means that the whole snapshot was

@@ -142,9 +142,9 @@ final class SnapshotTransfer implements Task {
         this.partBytes =
                 (int) Math.max(1, Math.min(MAX_PART_BYTES, options.maxSnapshotBytesPerSecond() / MIN_PARTS_PER_SECOND));
         this.rateLimit = new RateLimit(options.maxSnapshotBytesPerSecond(), clock.nanoTime());
-        this.receiver = new SnapshotReceiver(storage);
+        this.receiver = new SnapshotReceiver(storage, wakeup);
         this.checkpoints = storage instanceof Checkpoints onDemand
-                ? Optional.of(new CheckpointRequests(onDemand, fresh, wakeup))
+                ? Optional.of(new CheckpointRequests(onDemand, wakeup))
                 : Optional.empty();
         this.maxWaitingBytes =
                 2L * MAX_PART_BYTES * (checkpoints.isPresent() ? CHECKPOINT_WINDOW_PARTS : SnapshotSender.WINDOW_PARTS);
@@ -229,7 +229,8 @@ final class SnapshotTransfer implements Task {
             work++;
             take(next);
         }
-        checkpoints.ifPresent(requests -> requests.poll(clock.nanoTime(), this::sendCheckpoint));
+        receiver.poll().ifPresent(this::report);
+        checkpoints.ifPresent(this::pollCheckpoints);
         if (slot != null) {
             updateSlot(clock.nanoTime());
         }
@@ -239,6 +240,12 @@ final class SnapshotTransfer implements Task {
                         .mapToLong(SnapshotSender::inFlightBytes)
                         .sum();
         return work;
+    }
+
+    private void pollCheckpoints(CheckpointRequests requests) {
+        requests.poll(clock.nanoTime(), this::sendCheckpoint);
+        // The core then asks again, and keeps only the entries after the latest snapshot.
+        requests.outgrown(isObsolete).forEach(this::end);
     }
 
     private void updateSlot(long now) {
@@ -256,6 +263,7 @@ final class SnapshotTransfer implements Task {
         if (isHeld && !queued.isEmpty()) {
             slot.noteActivity(now);
             List.copyOf(queued.values()).forEach(this::begin);
+            checkpoints.ifPresent(this::pollCheckpoints);
         }
         senders.values().forEach(sender -> sender.setHeldBack(!isHeld));
     }
@@ -270,6 +278,9 @@ final class SnapshotTransfer implements Task {
                 slot.noteActivity(clock.nanoTime());
             }
         } else if (work instanceof End end) {
+            if (senders.containsKey(end.peer())) {
+                checkpoints.ifPresent(requests -> requests.acceptedBy(end.peer()));
+            }
             end(end.peer());
         } else if (work instanceof EndAll all) {
             queued.values().removeIf(send -> send.term() < all.belowTerm());
@@ -288,12 +299,23 @@ final class SnapshotTransfer implements Task {
         } else if (work instanceof Answered answered) {
             waiting.decrementAndGet();
             SnapshotSender sender = senders.get(answered.response().from());
-            if (sender != null) {
+            if (sender != null && answered.response().nextOffset() >= SnapshotReceiver.REJECTED_AGAIN) {
+                onRejected(sender, answered.response());
+            } else if (sender != null) {
                 sender.onResponse(answered.response(), clock.nanoTime());
                 if (slot != null) {
                     slot.noteActivity(clock.nanoTime());
                 }
             }
+        }
+    }
+
+    private void onRejected(SnapshotSender sender, Message.InstallSnapshotResponse response) {
+        if (checkpoints.isPresent() && response.snapshotIndex() == sender.index()) {
+            NodeId peer = response.from();
+            LOG.warn("{} can't open the checkpoint of {} at index {}, and has logged why", peer, self, sender.index());
+            checkpoints.get().rejectedBy(peer, response.nextOffset() == SnapshotReceiver.REJECTED, clock.nanoTime());
+            end(peer);
         }
     }
 
@@ -318,7 +340,9 @@ final class SnapshotTransfer implements Task {
     private void begin(Ready.Send send) {
         drop(send.peer());
         if (checkpoints.isPresent()) {
-            checkpoints.get().add(send, clock.nanoTime());
+            long snapshotIndex =
+                    storage.latest().map(latest -> latest.metadata().index()).orElse(0L);
+            checkpoints.get().add(send, snapshotIndex);
             return;
         }
         Optional<SnapshotSender> sender = Optional.empty();
@@ -473,7 +497,7 @@ final class SnapshotTransfer implements Task {
             idle = Math.min(idle, Math.max(nanosUntilAllowed(sender, now), sender.nanosUntilReady(now)));
         }
         if (checkpoints.isPresent()) {
-            idle = Math.min(idle, checkpoints.get().idleNanos(now));
+            idle = Math.min(idle, checkpoints.get().idleNanos());
         }
         if (slot != null) {
             idle = Math.min(idle, slot.idleNanos(now));
@@ -486,7 +510,7 @@ final class SnapshotTransfer implements Task {
 
     @Override
     public void onClose() {
-        checkpoints.ifPresent(requests -> requests.cancel(send -> true));
+        checkpoints.ifPresent(CheckpointRequests::close);
         senders.values().forEach(SnapshotSender::close);
         senders.clear();
         if (slot != null) {

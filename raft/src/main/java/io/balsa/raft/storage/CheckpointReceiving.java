@@ -29,9 +29,11 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     private final SnapshotDescription description;
     private final Consumer<byte[]> onReceived;
     private final Path incoming;
-    private final Path files;
     private final ByteArrayOutputStream manifestBytes = new ByteArrayOutputStream();
     private int manifestLength = CheckpointManifest.START_BYTES;
+
+    private Path files;
+    private boolean isStaged;
 
     /** Null until it is complete. */
     private CheckpointManifest manifest;
@@ -56,14 +58,15 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
             if (Files.exists(manifestFile())) {
                 begin(Files.readAllBytes(manifestFile()));
             }
-            long usable = Files.getFileStore(incoming).getUsableSpace();
-            if (description.sizeBytes() - nextOffset() > usable) {
-                // A full disk would also stop the log.
-                throw new IOException("it needs " + description.sizeBytes() + " bytes, and the disk has " + usable);
-            }
+            requireSpace();
         } catch (IOException e) {
             throw giveUp(e);
         }
+    }
+
+    /** Checked for each chunk, since the log and other groups write to the same disk. */
+    private void requireSpace() throws IOException {
+        directory.space().require(description.sizeBytes(), description.sizeBytes() - nextOffset());
     }
 
     private Path manifestFile() {
@@ -144,6 +147,7 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     public void store(byte[] data) throws IOException {
         long start = nextOffset();
         try {
+            requireSpace();
             // The offset goes back if a file is corrupt. The rest of the data does not fit then.
             for (int done = 0; done < data.length && nextOffset() == start + done; ) {
                 done += manifest == null ? storeManifest(data, done) : storeContent(data, done);
@@ -180,8 +184,8 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
         return length;
     }
 
-    @Override
-    public boolean publish() throws IOException {
+    /** Makes the complete checkpoint durable, and returns a directory in which the store may open it. */
+    Path stage() throws IOException {
         try {
             if (manifest == null) {
                 throw new IOException("the snapshot ends within its manifest");
@@ -192,12 +196,24 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
                 }
             }
             directory.syncer().forceDirectory(files);
-            directory.publish(files, description.metadata().index());
+            files = directory.stage(files);
+            isStaged = true;
+            StoreDirectory.delete(incoming);
+            return files;
+        } catch (IOException e) {
+            throw giveUp(e);
+        }
+    }
+
+    @Override
+    public boolean publish() throws IOException {
+        try {
+            directory.publish(isStaged ? files : stage(), description.metadata().index());
         } catch (IOException e) {
             throw giveUp(e);
         }
         onReceived.accept(manifest.sessions());
-        StoreDirectory.deleteQuietly(incoming);
+        StoreDirectory.deleteQuietly(files);
         return true;
     }
 
@@ -205,6 +221,7 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     private IOException giveUp(IOException cause) {
         try {
             closeFile();
+            StoreDirectory.delete(files);
             StoreDirectory.delete(incoming);
         } catch (IOException e) {
             cause.addSuppressed(e);

@@ -78,7 +78,10 @@ final class CheckpointSource implements SnapshotStorage.Source {
     }
 
     @Override
-    public byte[] read(long offset, int maxBytes) throws IOException {
+    public synchronized byte[] read(long offset, int maxBytes) throws IOException {
+        if (isClosed) {
+            throw new IOException("the checkpoint was deleted, because the disk is nearly full");
+        }
         byte[] chunk = new byte[(int) Math.min(maxBytes, description.sizeBytes() - offset)];
         int filled = 0;
         if (offset < head.length) {
@@ -138,8 +141,9 @@ final class CheckpointSource implements SnapshotStorage.Source {
         }
     }
 
+    /** From any thread. */
     @Override
-    public void close() {
+    public synchronized void close() {
         if (isClosed) {
             return;
         }

@@ -1,21 +1,26 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import java.io.BufferedInputStream;
-import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots of a state on disk. A local snapshot is only a marker in an ordinary storage. It says that the store is durable up
@@ -25,12 +30,30 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     /** The start of a marker; the sessions of the group follow. */
     private static final byte[] MARKER = {-1, -1, -1, -1};
 
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointStorage.class);
+
+    /** How often to ask for a snapshot again, and to check the disk that holds a checkpoint. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
-    private final Runnable closeStore;
+    private final DiskMachine<?> machine;
+    private final CheckpointProblems problems;
+    private volatile Node node;
     private volatile long checkpointBytes;
+    private volatile boolean isStopping;
+
+    /** The space that the last copy has taken. */
+    private volatile long copiedBytes;
+
+    /** The attempt that {@link #work} finishes next. Whoever takes it from here owns it. */
+    private final AtomicReference<Begun> begun = new AtomicReference<>();
+
+    /** @param metadata null until its marker is written */
+    private record Begun(CheckpointAttempt attempt, SnapshotMetadata metadata) {}
 
     // Guarded by this.
+    private boolean isMaking;
     private final List<Request> requests = new ArrayList<>();
     private final List<Checkpoint> checkpoints = new ArrayList<>();
 
@@ -45,11 +68,14 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         private final Path files;
         private final CheckpointManifest manifest;
         private final SnapshotDescription description;
+        private final long copiedBytes;
+        private final List<Source> sources = new ArrayList<>();
         private int readers;
         private boolean isDone;
 
-        Checkpoint(Path files, CheckpointManifest manifest, SnapshotMetadata metadata) {
-            this.files = files;
+        Checkpoint(CheckpointAttempt attempt, CheckpointManifest manifest, SnapshotMetadata metadata) {
+            this.files = attempt.files();
+            this.copiedBytes = attempt.copiedBytes();
             this.manifest = manifest;
             this.description = manifest.describe(metadata);
         }
@@ -59,20 +85,52 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private SnapshotMetadata writing;
     private SnapshotMetadata marking;
 
-    CheckpointStorage(SnapshotStorage markers, StoreDirectory directory, Runnable closeStore) {
+    CheckpointStorage(SnapshotStorage markers, StoreDirectory directory, DiskMachine<?> machine, String wayOut) {
         this.markers = markers;
         this.directory = directory;
-        this.closeStore = closeStore;
+        this.machine = machine;
+        this.problems = new CheckpointProblems(() -> node.clock().nanoTime(), wayOut);
+    }
+
+    @Override
+    public void attach(Node newNode) {
+        node = newNode;
+    }
+
+    @Override
+    public void stop() {
+        isStopping = true;
+    }
+
+    CheckpointProblems problems() {
+        return problems;
+    }
+
+    @Override
+    public Optional<String> checkpointProblem() {
+        return problems.current();
+    }
+
+    @Override
+    public void rejectedBy(NodeId follower) {
+        problems.rejectedBy(follower);
+    }
+
+    @Override
+    public void accepted() {
+        problems.accepted();
     }
 
     @Override
     public CompletableFuture<Source> request() {
-        return request(new Request(0, false, new CompletableFuture<>()));
+        return request(new Request(markedIndex(), false, new CompletableFuture<>()));
     }
 
     @Override
     public CompletableFuture<Source> requestBackup(long minIndex) {
-        return request(new Request(minIndex, true, new CompletableFuture<>()));
+        return problems.hung()
+                .map(problem -> CompletableFuture.<Source>failedFuture(new StorageException(problem)))
+                .orElseGet(() -> request(new Request(minIndex, true, new CompletableFuture<>())));
     }
 
     private synchronized CompletableFuture<Source> request(Request request) {
@@ -80,19 +138,16 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                 .filter(checkpoint -> isCurrent(checkpoint) && request.accepts(checkpoint))
                 .findFirst()
                 .ifPresentOrElse(checkpoint -> serve(request, checkpoint), () -> requests.add(request));
+        node.wakeup().run();
         return request.source();
     }
 
     private boolean isCurrent(Checkpoint checkpoint) {
-        return !checkpoint.isDone
-                && checkpoint.description.metadata().index()
-                        >= latest().map(marker -> marker.metadata().index()).orElse(0L);
+        return !checkpoint.isDone && checkpoint.description.metadata().index() >= markedIndex();
     }
 
-    /** Whether a follower or a backup waits for a checkpoint. */
-    synchronized boolean isRequested() {
-        requests.removeIf(request -> request.source().isDone());
-        return !requests.isEmpty();
+    private long markedIndex() {
+        return latest().map(marker -> marker.metadata().index()).orElse(0L);
     }
 
     @Override
@@ -100,22 +155,111 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         return checkpointBytes;
     }
 
-    /**
-     * Checksums and takes over the checkpoint of the snapshot that is being written.
-     *
-     * @param progress see {@link CheckpointManifest#of}
-     */
-    void offer(Path files, byte[] sessions, Flushable progress) throws IOException {
-        long bytes = 0;
-        for (Path path : StoreDirectory.walk(files)) {
-            bytes += Files.isRegularFile(path) ? Files.size(path) : 0;
+    /** How long until the next attempt is due. An operator's backup does not wait for a backoff. */
+    private synchronized long nanosUntilDue() {
+        requests.removeIf(request -> request.source().isDone());
+        if (isMaking || (requests.isEmpty() && !problems.needsProbe())) {
+            return Long.MAX_VALUE;
         }
-        checkpointBytes = bytes;
-        add(files, CheckpointManifest.of(files, sessions, progress));
+        return requests.stream().anyMatch(Request::isBackup) ? 0 : problems.nanosUntilRetry();
     }
 
-    private synchronized void add(Path files, CheckpointManifest manifest) {
-        Checkpoint checkpoint = new Checkpoint(files, manifest, writing);
+    /**
+     * Begins a checkpoint of the snapshot that the applier is cutting, if one is due.
+     *
+     * @return whether {@link #proceed} or {@link #abandon} must follow
+     */
+    boolean begin(DiskState store, byte[] sessions) {
+        synchronized (this) {
+            if (nanosUntilDue() > 0) {
+                return false;
+            }
+            isMaking = true;
+            // None of them is new enough, and the next one needs their space.
+            checkpoints.forEach(checkpoint -> checkpoint.isDone = true);
+            deleteUnused();
+        }
+        long storeBytes = StoreDirectory.sizeOf(directory.store());
+        checkpointBytes = storeBytes;
+        problems.began(storeBytes);
+        CheckpointAttempt attempt = new CheckpointAttempt(store, directory, sessions);
+        attempt.begin(Math.min(storeBytes, copiedBytes));
+        begun.set(new Begun(attempt, null));
+        return true;
+    }
+
+    /** Passes the attempt to {@link #work}, as the checkpoint of the snapshot that is being written. */
+    synchronized void proceed() {
+        begun.updateAndGet(next -> next == null ? null : new Begun(next.attempt(), writing));
+        node.wakeup().run();
+    }
+
+    /** Drops an attempt that {@link #work} has not taken. Its requests get the next one. */
+    void abandon() {
+        Begun dropped = begun.getAndSet(null);
+        if (dropped != null) {
+            dropped.attempt().discard();
+            endAttempt();
+            node.wakeup().run();
+        }
+    }
+
+    private synchronized void endAttempt() {
+        problems.ended();
+        isMaking = false;
+    }
+
+    @Override
+    public long work() {
+        Begun next = begun.get();
+        if (next != null && next.metadata() != null) {
+            machine.readConcurrently(open -> {
+                if (begun.compareAndSet(next, null)) {
+                    finish(next.attempt(), next.metadata());
+                }
+            });
+        }
+        boolean holdsCheckpoints = evictIfFull();
+        long dueNanos = nanosUntilDue();
+        if (dueNanos <= 0) {
+            node.takeSnapshot().run();
+        }
+        return holdsCheckpoints || dueNanos != Long.MAX_VALUE ? POLL_NANOS : Long.MAX_VALUE;
+    }
+
+    private void finish(CheckpointAttempt attempt, SnapshotMetadata metadata) {
+        try {
+            CheckpointManifest manifest = attempt.finish(() -> {
+                if (isStopping) {
+                    throw new InterruptedIOException("the node stops");
+                }
+            });
+            copiedBytes = attempt.copiedBytes();
+            checkpointBytes = StoreDirectory.sizeOf(attempt.files());
+            add(new Checkpoint(attempt, manifest, metadata));
+        } catch (Exception | Error failure) {
+            attempt.discard();
+            copiedBytes = Math.max(copiedBytes, attempt.copiedBytes());
+            if (!isStopping) {
+                fail(failure, attempt.isCorrupt());
+            }
+        }
+    }
+
+    private void fail(Throwable failure, boolean isCorrupt) {
+        String problem = problems.failed(failure, isCorrupt);
+        LOG.warn("the member with the store in {}: {}", directory.store(), problem, failure);
+        synchronized (this) {
+            endAttempt();
+            requests.stream().filter(Request::isBackup).forEach(request -> request.source()
+                    .completeExceptionally(new StorageException(problem)));
+        }
+    }
+
+    private synchronized void add(Checkpoint checkpoint) {
+        boolean isProbe = problems.needsProbe();
+        problems.succeeded();
+        endAttempt();
         checkpoints.add(checkpoint);
         for (Request request : requests) {
             if (request.accepts(checkpoint)) {
@@ -123,6 +267,29 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
             }
         }
         requests.removeIf(request -> request.source().isDone());
+        checkpoint.isDone |= isProbe && checkpoint.readers == 0;
+        deleteUnused();
+    }
+
+    /** Deletes the checkpoints whose space the log or a store has come to need. Returns whether there was any to check. */
+    private boolean evictIfFull() {
+        List<Source> evicted = new ArrayList<>();
+        synchronized (this) {
+            if (checkpoints.isEmpty()) {
+                return false;
+            }
+            for (Checkpoint checkpoint : checkpoints) {
+                try {
+                    directory.space().require(checkpoint.copiedBytes, 0);
+                } catch (IOException full) {
+                    checkpoint.isDone = true;
+                    evicted.addAll(checkpoint.sources);
+                }
+            }
+            deleteUnused();
+        }
+        evicted.forEach(Source::close);
+        return true;
     }
 
     private void serve(Request request, Checkpoint checkpoint) {
@@ -133,13 +300,17 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                 checkpoint.description,
                 request.isBackup(),
                 wasSent -> closed(checkpoint, wasSent));
-        if (!request.source().complete(source)) {
+        if (request.source().complete(source)) {
+            checkpoint.sources.add(source);
+        } else {
             source.close();
         }
     }
 
     private synchronized void closed(Checkpoint checkpoint, boolean wasSent) {
-        checkpoint.readers--;
+        if (--checkpoint.readers == 0) {
+            checkpoint.sources.clear();
+        }
         checkpoint.isDone |= wasSent;
         deleteUnused();
     }
@@ -172,9 +343,61 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public Receiving receive(SnapshotDescription description) {
         try {
-            return new CheckpointReceiving(directory, description, sessions -> mark(description.metadata(), sessions));
+            return new Candidate(description);
         } catch (IOException e) {
+            problems.notReceived(e);
             throw DurableFiles.writeFailure("receive a checkpoint for", directory.store(), e);
+        }
+    }
+
+    /** A received checkpoint gets its marker only after the store has opened it, since the marker lets the node delete its log. */
+    private final class Candidate implements Incoming {
+        private final SnapshotMetadata metadata;
+        private final CheckpointReceiving files;
+
+        Candidate(SnapshotDescription description) throws IOException {
+            metadata = description.metadata();
+            files = new CheckpointReceiving(directory, description, sessions -> mark(metadata, sessions));
+        }
+
+        @Override
+        public long nextOffset() {
+            return files.nextOffset();
+        }
+
+        @Override
+        public void store(byte[] data) throws IOException {
+            files.store(data);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> validate() throws IOException {
+            Path staged = files.stage();
+            CompletableFuture<Boolean> isValid = new CompletableFuture<>();
+            node.applier().execute(() -> {
+                Optional<Throwable> failure = machine.tryCheckpoint(staged, metadata);
+                if (failure.isPresent()) {
+                    LOG.warn(
+                            "the leader's checkpoint at index {} is rejected, and the store in {} is kept",
+                            metadata.index(),
+                            directory.store(),
+                            failure.get());
+                    problems.notReceived(failure.get());
+                    StoreDirectory.deleteQuietly(staged);
+                }
+                isValid.complete(failure.isEmpty());
+            });
+            return isValid;
+        }
+
+        @Override
+        public boolean publish() throws IOException {
+            return files.publish();
+        }
+
+        @Override
+        public void close() {
+            files.close();
         }
     }
 
@@ -266,6 +489,6 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public void close() {
         markers.close();
-        closeStore.run();
+        machine.close();
     }
 }

@@ -13,6 +13,7 @@ import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
 import java.io.BufferedInputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -50,7 +51,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     private final String group;
     private final String wayOut;
 
-    /** Shared by concurrent reads, so that the store is not closed under them. */
+    /** Shared by the calls beside the applier, so that the store is not closed under them. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** As of {@link #appliedIndex}. Markers store them, and the entries that the store skips still pass through them. */
@@ -133,7 +134,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     @Override
     public SnapshotStorage open(LogStorage log, SnapshotStorage markers) {
         Optional<SnapshotMetadata> marked = markers.latest().map(SnapshotDescription::metadata);
-        snapshots = new CheckpointStorage(markers, directory, this::close);
+        snapshots = new CheckpointStorage(markers, directory, this, wayOut);
         try {
             directory.recover(marked.map(SnapshotMetadata::index).orElse(0L));
         } catch (IOException e) {
@@ -156,6 +157,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             marked.filter(snapshot -> snapshot.index() > position.index())
                     .ifPresent(snapshot -> replayUpTo(snapshot, log));
             openedIndex = position.index();
+            directory.deleteReplaced();
             return snapshots;
         } catch (RuntimeException failure) {
             try {
@@ -274,6 +276,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 }
             }
             position = last;
+            snapshots.problems().advanced();
         }
         appliedIndex = last.index();
         return Arrays.asList(results);
@@ -334,33 +337,22 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         if (!isConcurrent) {
             sync();
         }
-        Cut cut = new Cut(appliedIndex, sessions.toBytes());
+        byte[] sessionBytes = sessions.toBytes();
         // A store that is ahead would be ahead of the receiver's log too.
-        if (position.index() == appliedIndex && snapshots.isRequested()) {
-            cut.makeCheckpoint();
-        }
-        return cut;
+        boolean hasCheckpoint = position.index() == appliedIndex && snapshots.begin(store, sessionBytes);
+        return new Cut(appliedIndex, sessionBytes, hasCheckpoint);
     }
 
-    /** A marker, and a checkpoint if a follower waits for one. */
+    /** A marker. It does not depend on the checkpoint that may have begun with it, so the log is compacted also if that fails or hangs. */
     private final class Cut implements Snapshot {
         private final long index;
         private final byte[] sessionBytes;
-        private Path checkpoint;
-        private Exception failure;
+        private boolean hasCheckpoint;
 
-        Cut(long index, byte[] sessionBytes) {
+        Cut(long index, byte[] sessionBytes, boolean hasCheckpoint) {
             this.index = index;
             this.sessionBytes = sessionBytes;
-        }
-
-        void makeCheckpoint() {
-            checkpoint = directory.newCheckpoint();
-            try {
-                store.checkpoint(checkpoint);
-            } catch (Exception e) {
-                failure = e;
-            }
+            this.hasCheckpoint = hasCheckpoint;
         }
 
         @Override
@@ -370,17 +362,13 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
         @Override
         public void writeTo(OutputStream output) throws IOException {
-            if (isConcurrent) {
-                sync();
+            if (isConcurrent && !readConcurrently(open -> sync())) {
+                throw new IOException("the store in " + directory.store() + " is closed");
             }
             directory.deleteReceivedUpTo(index);
-            if (failure != null) {
-                throw new IOException(describe("make a checkpoint", failure), failure);
-            }
-            if (checkpoint != null) {
-                // An empty write fails once the node stops.
-                snapshots.offer(checkpoint, sessionBytes, () -> output.write(new byte[0], 0, 0));
-                checkpoint = null;
+            if (hasCheckpoint) {
+                hasCheckpoint = false;
+                snapshots.proceed();
             }
             byte[] marker = CheckpointStorage.markerWith(sessionBytes);
             output.write(marker, 0, marker.length);
@@ -388,8 +376,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
         @Override
         public void close() {
-            if (checkpoint != null) {
-                StoreDirectory.deleteQuietly(checkpoint);
+            if (hasCheckpoint) {
+                readConcurrently(open -> snapshots.abandon());
             }
         }
     }
@@ -413,6 +401,59 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         appliedIndex = snapshot.index();
     }
 
+    /**
+     * Verifies and opens a received checkpoint, and then goes on with the former store. That is closed meanwhile, since an opener need not
+     * support two stores at once. By the applier only.
+     *
+     * @return why the checkpoint can't be used
+     */
+    Optional<Throwable> tryCheckpoint(Path files, SnapshotMetadata snapshot) {
+        try {
+            store.verifyCheckpoint(files);
+        } catch (Exception | Error corrupt) {
+            return Optional.of(corrupt);
+        }
+        lock.writeLock().lock();
+        try {
+            StorePosition before = position;
+            if (before.index() > 0) {
+                sync();
+            }
+            closeStore();
+            Optional<Throwable> failure = tryToOpen(files, snapshot);
+            openStore();
+            if (!position.equals(before)) {
+                throw isOlder(before.index(), "was only closed since");
+            }
+            return failure;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    private Optional<Throwable> tryToOpen(Path files, SnapshotMetadata snapshot) {
+        try {
+            S candidate = opener.open(files);
+            try {
+                StorePosition found =
+                        StorePosition.decode(candidate.position(), group).orElse(StorePosition.EMPTY);
+                return found.isAt(snapshot)
+                        ? Optional.empty()
+                        : Optional.of(new StorageException("it " + describeMismatch(snapshot, found)));
+            } finally {
+                candidate.close();
+            }
+        } catch (Exception | AssertionError | IOError | OutOfMemoryError failure) {
+            // A corrupt length can make a store allocate more than the heap.
+            return Optional.of(failure);
+        }
+    }
+
+    private static String describeMismatch(SnapshotMetadata snapshot, StorePosition found) {
+        return "is a checkpoint of entry " + snapshot.index() + ", but its position is entry " + found.index()
+                + ": checkpoint() must include all writes, also those that are not synced";
+    }
+
     private void install(SnapshotMetadata snapshot) {
         lock.writeLock().lock();
         try {
@@ -425,12 +466,13 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             lock.writeLock().unlock();
         }
         if (!position.isAt(snapshot)) {
-            throw unusable("is a checkpoint of entry " + snapshot.index() + ", but its position is entry "
-                    + position.index() + ": checkpoint() must include all writes, also those that are not synced");
+            throw unusable(describeMismatch(snapshot, position));
         }
+        directory.deleteReplaced();
+        snapshots.problems().installed();
     }
 
-    private void close() {
+    void close() {
         try {
             if (!lock.writeLock().tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(
@@ -448,6 +490,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     private void closeStore() {
+        snapshots.abandon();
         S open = store;
         store = null;
         if (open != null) {

@@ -115,5 +115,6 @@ public final class GroupBackup implements FormerGroup {
             files.publish();
         }
         store.install(first.index());
+        store.deleteReplaced();
     }
 }

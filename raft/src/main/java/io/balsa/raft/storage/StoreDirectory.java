@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,6 +9,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -20,10 +24,10 @@ import org.slf4j.LoggerFactory;
  * <caption>Its content</caption>
  * <tr><td>{@code store}<td>the application's store
  * <tr><td>{@code began-empty}<td>an empty file, which shows that the store was empty when it was first opened
- * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being sent
+ * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being made or sent, or a received one that the store tries
  * <tr><td>{@code incoming-<id>}<td>the received part of a checkpoint
- * <tr><td>{@code received-<index>}<td>a complete and durable one. It stays until it is installed, or the store is durable beyond it
- * <tr><td>{@code replaced}<td>the former store, during an install
+ * <tr><td>{@code received-<index>}<td>a durable one that has opened. It stays until it is installed, or the store is durable beyond it
+ * <tr><td>{@code replaced}<td>the former store, until the new one has opened in its place
  * </table>
  */
 public final class StoreDirectory {
@@ -36,11 +40,21 @@ public final class StoreDirectory {
 
     private final Path root;
     private final Syncer syncer;
+    private final DiskSpace space;
     private final AtomicLong checkpoints = new AtomicLong();
 
     public StoreDirectory(Path root, Syncer syncer) {
+        this(root, syncer, DiskSpace.of(root));
+    }
+
+    StoreDirectory(Path root, Syncer syncer, DiskSpace space) {
         this.root = root;
         this.syncer = syncer;
+        this.space = space;
+    }
+
+    DiskSpace space() {
+        return space;
     }
 
     Syncer syncer() {
@@ -65,7 +79,7 @@ public final class StoreDirectory {
             Files.createFile(root.resolve(BEGAN_EMPTY));
         }
         syncer.forceDirectory(root);
-        for (Path left : SnapshotFiles.list(root, "{" + CHECKPOINT + "*," + RECEIVED + "*," + REPLACED + "}")) {
+        for (Path left : SnapshotFiles.list(root, "{" + CHECKPOINT + "*," + RECEIVED + "*}")) {
             delete(left);
         }
         for (Path part : SnapshotFiles.list(root, INCOMING + "*")) {
@@ -97,6 +111,13 @@ public final class StoreDirectory {
         return incoming;
     }
 
+    /** Moves received files to where a restart deletes them. Opening them changes them, so no transfer may resume with them. */
+    Path stage(Path files) throws IOException {
+        Path staged = Files.move(files, newCheckpoint(), StandardCopyOption.ATOMIC_MOVE);
+        syncer.forceDirectory(files.getParent());
+        return staged;
+    }
+
     private Path received(long index) {
         return root.resolve(RECEIVED + index);
     }
@@ -116,14 +137,18 @@ public final class StoreDirectory {
     /** Replaces the closed store. Until the second rename the checkpoint keeps its name, so {@link #recover} can repeat this after a crash. */
     synchronized void install(long index) throws IOException {
         Path replaced = root.resolve(REPLACED);
-        delete(replaced);
         if (Files.exists(store())) {
+            delete(replaced);
             Files.move(store(), replaced, StandardCopyOption.ATOMIC_MOVE);
             syncer.forceDirectory(root);
         }
         Files.move(received(index), store(), StandardCopyOption.ATOMIC_MOVE);
         syncer.forceDirectory(root);
-        deleteQuietly(replaced);
+    }
+
+    /** Deletes the former store, once the new one has opened. */
+    void deleteReplaced() {
+        deleteQuietly(root.resolve(REPLACED));
     }
 
     /** Copies the closed store, or the received checkpoint that the next start would install in its place. */
@@ -166,6 +191,23 @@ public final class StoreDirectory {
                 Files.delete(paths.get(i));
             }
         }
+    }
+
+    /** The sizes of the files below a directory that may be changing. What can't be read is left out, and so are symbolic links. */
+    static Map<Path, Long> fileSizes(Path directory) {
+        Map<Path, Long> sizes = new TreeMap<>();
+        for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+            if (Files.isRegularFile(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
+                sizes.put(file.toPath(), file.length());
+            } else if (Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS)) {
+                sizes.putAll(fileSizes(file.toPath()));
+            }
+        }
+        return sizes;
+    }
+
+    static long sizeOf(Path directory) {
+        return fileSizes(directory).values().stream().mapToLong(size -> size).sum();
     }
 
     /** A directory and everything below it, parents first. */

@@ -15,14 +15,11 @@ import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.SnapshotStorage;
-import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.raft.storage.Syncer;
 import io.balsa.raft.threads.Signal;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +41,9 @@ class CheckpointLogLimitTest {
     private static final long INTERVAL = 1 << 20;
     private static final long LIMIT = INTERVAL + LogRetention.MIN_SLACK_BYTES + CHECKPOINT_BYTES;
 
-    private static final class Store implements DiskState {
+    private Runnable onVerify = () -> {};
+
+    private final class Store implements DiskState {
         private byte[] position;
 
         @Override
@@ -67,31 +66,12 @@ class CheckpointLogLimitTest {
         }
 
         @Override
+        public void verifyCheckpoint(Path directory) {
+            onVerify.run();
+        }
+
+        @Override
         public void close() {}
-    }
-
-    /** Runs an action at each write, which a checkpoint also makes before it checksums a file. */
-    private record Observed(StateMachine.Snapshot cut, Runnable onWrite) implements StateMachine.Snapshot {
-        @Override
-        public long index() {
-            return cut.index();
-        }
-
-        @Override
-        public void writeTo(OutputStream output) throws IOException {
-            cut.writeTo(new FilterOutputStream(output) {
-                @Override
-                public void write(byte[] bytes, int offset, int length) throws IOException {
-                    onWrite.run();
-                    out.write(bytes, offset, length);
-                }
-            });
-        }
-
-        @Override
-        public void close() {
-            cut.close();
-        }
     }
 
     private final TestLog log = new TestLog();
@@ -106,6 +86,7 @@ class CheckpointLogLimitTest {
     void open(@TempDir Path data) {
         machine = new DiskMachine<>(directory -> new Store(), new StoreDirectory(data, Syncer.DISK), "group", "");
         storage = machine.open(log, new MemorySnapshotStorage());
+        ((Checkpoints) storage).attach(new Checkpoints.Node(() -> 0, () -> {}, () -> {}, Runnable::run));
         retention = new LogRetention(new CompactionPolicy(INTERVAL, 1 << 20, 0), log, storage);
         writer = new SnapshotWriter(storage, retention, Long.MAX_VALUE, () -> 0, wakeup, reports);
     }
@@ -116,45 +97,46 @@ class CheckpointLogLimitTest {
     }
 
     /** Appends and applies one entry, and takes a snapshot. */
-    private Input.SnapshotTaken advance(Runnable onWrite) {
+    private Input.SnapshotTaken advance() {
         long index = log.lastIndex() + 1;
         List<LogEntry> entries = List.of(new LogEntry(index, 1, EntryType.NO_OP, 0, new byte[0]));
         log.append(entries);
         machine.applyAll(entries);
         writer.submit(new SnapshotWriter.Cut(
-                new Observed(machine.cutSnapshot(), onWrite),
+                machine.cutSnapshot(),
                 new SnapshotMetadata(index, 1, 0, Configuration.of(List.of(LEADER))),
                 false,
                 false));
         writer.doWork();
+        ((Checkpoints) storage).work();
         return (Input.SnapshotTaken) reports.poll();
     }
 
-    private void makeCheckpoint(Runnable onWrite) {
+    private void makeCheckpoint() {
         CompletableFuture<SnapshotStorage.Source> checkpoint = ((Checkpoints) storage).request();
-        advance(onWrite);
+        advance();
         assertThat(checkpoint).isCompleted();
         checkpoint.join().close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"-1, false", "0, true"})
-    void commandsAreAcceptedDuringTheChecksumsUntilTheLogIsAtItsLimit(long excess, boolean isRejected) {
-        log.setBytesPerEntry(LIMIT + excess);
+    @Test
+    void commandsAreAcceptedWhileACheckpointIsVerified() {
+        log.setBytesPerEntry(LIMIT);
         Backpressure backpressure =
                 new Backpressure(new LogWriter(log, 1 << 20, () -> 0, wakeup, wakeup), Optional.of(writer), () -> true);
         List<Boolean> rejects = new ArrayList<>();
-        makeCheckpoint(() -> rejects.add(backpressure.rejection().isPresent()));
-        assertThat(rejects).containsOnly(isRejected);
+        onVerify = () -> rejects.add(backpressure.rejection().isPresent());
+        makeCheckpoint();
+        assertThat(rejects).containsOnly(false);
         assertThat(backpressure.rejection()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"-1, 2", "0, 3"})
     void aFollowerThatCatchesUpKeepsItsEntriesUntilTheLogIsAtItsLimit(long excess, long firstKept) {
-        makeCheckpoint(() -> {});
+        makeCheckpoint();
         log.setBytesPerEntry(LIMIT + excess);
-        Input.SnapshotTaken taken = advance(() -> {});
+        Input.SnapshotTaken taken = advance();
         List<MemberProgress> followers =
                 List.of(new MemberProgress(FOLLOWER, true, 1, false, "REPLICATE", 0, 0, false));
         assertThat(retention.spare(followers, 1, taken).compactBelow()).isEqualTo(firstKept);
@@ -164,9 +146,29 @@ class CheckpointLogLimitTest {
     }
 
     @Test
-    void everyTransferEndsAtTheLimitOfTheLogAndTheNextHasNoRateLimit() {
-        List<Message> sent = new ArrayList<>();
-        SnapshotTransfer transfer = new SnapshotTransfer(
+    void aSenderThatIgnoresARejectionIsNotAskedForTheSameFilesAgain() throws IOException {
+        makeCheckpoint();
+        onVerify = () -> {
+            throw new IllegalStateException("corrupt");
+        };
+        SnapshotStorage.Source source = ((Checkpoints) storage).request().join();
+        try (SnapshotReceiver receiver = new SnapshotReceiver(storage, wakeup);
+                SnapshotSender sender =
+                        new SnapshotSender(LEADER, new Ready.Send(FOLLOWER, 1, 0), source, 1 << 20, 1, 0)) {
+            List<Long> offsets = new ArrayList<>();
+            for (long now = 0; offsets.size() < 4; now += Math.max(0, sender.nanosUntilReady(now))) {
+                var stored = (Input.SnapshotChunkStored)
+                        receiver.take(sender.next(now)).orElseThrow();
+                offsets.add(stored.nextOffset());
+                sender.onResponse(
+                        new Message.InstallSnapshotResponse(FOLLOWER, LEADER, 1, 1, stored.nextOffset()), now);
+            }
+            assertThat(offsets).endsWith(SnapshotReceiver.REJECTED, SnapshotReceiver.REJECTED);
+        }
+    }
+
+    private SnapshotTransfer newTransfer(List<Message> sent) {
+        return new SnapshotTransfer(
                 LEADER,
                 storage,
                 new RecordingTransport(sent),
@@ -177,15 +179,39 @@ class CheckpointLogLimitTest {
                 wakeup,
                 reports,
                 new TestFreshSnapshots());
+    }
+
+    @Test
+    void aFollowerWhoseCheckpointKeepsFailingHoldsTheLogOnlyUpToItsLimit() {
+        onVerify = () -> {
+            throw new IllegalStateException("corrupt");
+        };
+        SnapshotTransfer transfer = newTransfer(new ArrayList<>());
+        List<Ready.Send> sends = List.of(new Ready.Send(FOLLOWER, 1, 0));
+        transfer.carryOut(new Ready.Snapshots(sends, List.of(), List.of(), List.of(), Optional.empty(), 0));
+        transfer.doWork();
+        assertThat(advance().compactBelow()).isEqualTo(2);
+        transfer.doWork();
+        assertThat(reports.poll()).isNull();
+
+        log.setBytesPerEntry(LIMIT);
+        transfer.doWork();
+        assertThat(reports.poll()).isEqualTo(new Input.SnapshotSendEnded(FOLLOWER));
+    }
+
+    @Test
+    void everyTransferEndsAtTheLimitOfTheLogAndTheNextHasNoRateLimit() {
+        List<Message> sent = new ArrayList<>();
+        SnapshotTransfer transfer = newTransfer(sent);
         List<Integer> chunks = new ArrayList<>();
         for (int attempt = 0; attempt < 2; attempt++) {
             log.setBytesPerEntry(LIMIT - 1);
             List<Ready.Send> sends = List.of(new Ready.Send(FOLLOWER, 1, 0));
             transfer.carryOut(new Ready.Snapshots(sends, List.of(), List.of(), List.of(), Optional.empty(), 0));
             transfer.doWork();
-            long index = advance(() -> {}).metadata().index();
+            long index = advance().metadata().index();
             transfer.doWork();
-            advance(() -> {});
+            advance();
             sent.clear();
             var responses = List.of(new Message.InstallSnapshotResponse(FOLLOWER, LEADER, 1, index, 0));
             transfer.carryOut(new Ready.Snapshots(List.of(), List.of(), List.of(), responses, Optional.empty(), 0));

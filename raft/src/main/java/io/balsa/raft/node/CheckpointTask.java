@@ -1,0 +1,26 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.threads.Task;
+
+/** Copies, verifies and checksums checkpoints. It is a task of its own, so that the log is compacted however long that takes. */
+final class CheckpointTask implements Task {
+    private final Checkpoints checkpoints;
+    private long idleNanos;
+
+    CheckpointTask(Checkpoints checkpoints, Checkpoints.Node node) {
+        this.checkpoints = checkpoints;
+        checkpoints.attach(node);
+    }
+
+    @Override
+    public int doWork() {
+        idleNanos = checkpoints.work();
+        return 0;
+    }
+
+    @Override
+    public long idleNanos() {
+        return idleNanos;
+    }
+}

@@ -105,16 +105,14 @@ final class Backpressure {
 
     /**
      * Whether the log is full by a margin, and a snapshot that will shorten it is on its way. Only work that finishes without further
-     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows. A leader that
-     * checksums a checkpoint has to read the whole store, so it lets its log grow by that much more.
+     * entries is waited for, so this can't deadlock. A node whose snapshots fail keeps running, and its log grows.
      */
     private boolean awaitsSnapshot(long marginBytes) {
         if (snapshotWriter.isEmpty()) {
             return false;
         }
         SnapshotWriter writer = snapshotWriter.get();
-        return excessBytes(writer.retention())
-                        >= marginBytes + writer.retention().checkpointBytes()
+        return excessBytes(writer.retention()) >= marginBytes
                 && !writer.hasFailed()
                 && (writer.isBusy() || isApplying.getAsBoolean());
     }

@@ -11,6 +11,7 @@ import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Divergence;
+import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
@@ -113,6 +114,13 @@ final class NodeMachinery {
                 node.executor);
         watch = new DriverWatch(options.electionTimeout(), announcer::announce);
         Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, this::conditions);
+        if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
+            tasks.add(
+                    slot("checkpoint", TaskKind.BULK),
+                    slot -> new CheckpointTask(
+                            checkpoints,
+                            new Checkpoints.Node(node.clock, slot::signal, applier::takeSnapshot, applier::validate)));
+        }
         leaders = new LeaderHistory(node.clock);
         membership = new MembershipWatch(node.id, node.clusterId, founding(), onExcluded, node.memberCommands);
         // A server that joins founds no group after the loss of its data either, as long as its caller lets it join.

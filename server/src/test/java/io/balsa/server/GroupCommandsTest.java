@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -416,6 +417,46 @@ class GroupCommandsTest {
                     .contains("has no group 'teas'");
             assertThat(node.run("member", "list").succeeded()).doesNotContain("n2");
         }
+    }
+
+    @Test
+    void aBackupPrefersAFollowerAndSparesTheLeaderAfterATimeout() {
+        CountDownLatch released = new CountDownLatch(1);
+        AtomicReference<String> fault = new AtomicReference<>("none");
+        RaftGroup<? extends Words> leader = start(builder("shop", "n1"), true);
+        RaftGroup<OnDisk> follower = keep(builder("shop", "n2")
+                .join()
+                .<OnDisk>diskState(directory -> new OnDisk(directory) {
+                    @Override
+                    public void verifyCheckpoint(Path checkpoint) throws Exception {
+                        if (fault.get().equals("corrupt")) {
+                            throw new IOException("checksum mismatch");
+                        } else if (fault.get().equals("hangs")) {
+                            released.await();
+                        }
+                    }
+                })
+                .start());
+        open.push(released::countDown);
+        add(leader, "tea");
+        balsa("member add n2 " + address("n2")).succeeded();
+        follower.awaitReady(WAIT);
+        String backup = temporary.resolve("backup").toString();
+        String both = "--cluster=" + address("n1") + "," + address("n2");
+        assertThat(Cli.run("backup", "save", backup, both, "--timeout=1m").succeeded())
+                .contains("from node n2");
+
+        fault.set("corrupt");
+        add(leader, "milk");
+        assertThat(Cli.run("backup", "save", backup, "--cluster=" + address("n2"), "--timeout=1m")
+                        .err())
+                .contains("its checkpoint is corrupt", "checksum mismatch");
+        assertThat(Cli.run("backup", "save", backup, both, "--timeout=1m").succeeded())
+                .contains("from node n1");
+
+        fault.set("hangs");
+        assertThat(Cli.run("backup", "save", backup, both, "--timeout=4s").err())
+                .contains("the leader was not asked");
     }
 
     @Test

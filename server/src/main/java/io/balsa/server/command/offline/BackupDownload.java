@@ -3,6 +3,7 @@ package io.balsa.server.command.offline;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Reads a snapshot of a running node, part by part, and writes it to a backup. */
 final class BackupDownload {
@@ -41,6 +41,9 @@ final class BackupDownload {
 
     private final Cluster cluster;
     private final EncryptionKeys keys;
+
+    /** Whether a member has not sent its first chunk in time, and may still be busy with its checkpoint. */
+    private volatile boolean hasTimedOut;
 
     /** @param keys encrypt the backup, if they have a current one */
     BackupDownload(Cluster cluster, EncryptionKeys keys) {
@@ -57,18 +60,32 @@ final class BackupDownload {
         }
     }
 
-    /** Asks one node after the other until one has sent all. */
+    /** Asks one node after the other until one has sent all. The leader of an application's group is last, since a snapshot may pause its state. */
     BackupFile to(Path file) throws IOException {
+        // The connection's own timeout comes after those of bounded().
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
-                .withRequestTimeoutMillis(ANSWER_MILLIS)
+                .withRequestTimeoutMillis(ANSWER_MILLIS + cluster.timeout().toMillis())
                 .withConnectTimeoutMillis(cluster.timeout().toMillis());
         List<String> reasons = new ArrayList<>();
         try (NetworkThreads threads = NetworkThreads.create("backup", 1)) {
             Function<HostAndPort, NettyRaftService> connector = cluster.connector(limits, threads);
             NodeAddresses named = cluster.resolve();
-            for (HostAndPort address : Stream.concat(named.nodes().stream(), named.alternatives().stream())
-                    .toList()) {
+            List<HostAndPort> addresses = new ArrayList<>(named.nodes());
+            addresses.addAll(named.alternatives());
+            int given = addresses.size();
+            for (int i = 0; i < addresses.size(); i++) {
+                HostAndPort address = addresses.get(i);
                 try (NettyRaftService node = connector.apply(address)) {
+                    if (status(bounded(node)).role() == Role.LEADER && cluster.isOfApplication()) {
+                        if (i < given) {
+                            addresses.add(address);
+                            continue;
+                        }
+                        if (hasTimedOut) {
+                            throw new NotSentException("the leader was not asked, since so slow a snapshot could stop"
+                                    + " all writes; raise --timeout, or pass only its address");
+                        }
+                    }
                     return save(bounded(node), cluster.group(), file, keys);
                 } catch (NotSentException e) {
                     cluster.requireGroup();
@@ -87,18 +104,24 @@ final class BackupDownload {
      * one: the first chunk waits for a snapshot of the whole state.
      */
     private RaftService bounded(NettyRaftService node) {
-        Duration timeout = cluster.timeout();
         return request -> {
+            boolean isStatus = request instanceof ClientRequest.Status;
+            Duration timeout =
+                    isStatus || cluster.hasOwnTimeout() ? cluster.timeout() : Duration.ofMillis(ANSWER_MILLIS);
             CompletableFuture<ClientResponse> response = node.submit(request);
-            if (request instanceof ClientRequest.Status || (cluster.isOfApplication() && cluster.hasOwnTimeout())) {
-                String what = request.equals(ClientRequest.SnapshotPart.FIRST)
+            if (isStatus || cluster.isOfApplication()) {
+                boolean isFirst = request.equals(ClientRequest.SnapshotPart.FIRST);
+                String what = isFirst
                         ? "no snapshot within %s (--timeout): the group has no leader, or its state needs longer"
                         : "no answer within %s (--timeout)";
                 CompletableFuture<ClientResponse> limited = response.copy();
-                Runnable cancel = ApplicationThreads.schedule(
-                        timeout,
-                        () -> limited.complete(
-                                new ClientResponse.Unavailable(what.replace("%s", DurationFormat.format(timeout)))));
+                Runnable cancel = ApplicationThreads.schedule(timeout, () -> {
+                    if (isFirst) {
+                        hasTimedOut = true;
+                    }
+                    limited.complete(
+                            new ClientResponse.Unavailable(what.replace("%s", DurationFormat.format(timeout))));
+                });
                 // The timer would keep each chunk in memory.
                 return limited.whenComplete((answer, failure) -> cancel.run());
             }

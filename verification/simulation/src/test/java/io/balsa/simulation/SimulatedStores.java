@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ import java.util.stream.LongStream;
 /**
  * Simulates clusters whose state is a {@link DiskState}. Balsa's own code moves its checkpoints, in real temporary directories, and the power may
  * fail at each sync. The store loses its unsynced writes in half of the restarts. After every step, it must hold exactly the committed commands up
- * to its position.
+ * to its position. Some checkpoints fail or are corrupt, which only verifying or only opening them detects.
  */
 public final class SimulatedStores {
     /** Faults that the model of the disk describes for stores too. */
@@ -58,6 +59,8 @@ public final class SimulatedStores {
 
     private static final String GROUP = "simulation";
     private static final String FILE = "counter";
+    private static final String FAILS_TO_OPEN = "fails-to-open";
+    private static final String FAILS_TO_VERIFY = "fails-to-verify";
 
     /** The content of a store: its position, and the number of commands up to it. */
     private record Content(String position, long count) {
@@ -175,8 +178,15 @@ public final class SimulatedStores {
             private final Path directory;
             private final boolean isConcurrent = random.nextBoolean();
 
+            /** A checkpoint that is only tried has a cache of its own. */
+            private final Cache cache;
+
             Store(Path directory) throws IOException {
                 this.directory = directory;
+                this.cache = directory.endsWith("store") ? StoreOfProcess.this.cache : new Cache(directory);
+                if (Files.exists(directory.resolve(FAILS_TO_OPEN))) {
+                    throw new IOException("the store is corrupt");
+                }
                 Content found = Content.readFrom(directory);
                 if (!found.equals(cache.synced) || random.nextBoolean()) {
                     cache.written = found;
@@ -207,7 +217,33 @@ public final class SimulatedStores {
 
             @Override
             public void checkpoint(Path target) throws IOException {
-                cache.written.writeTo(Files.createDirectory(target));
+                copy(cache.written, target);
+            }
+
+            @Override
+            public Optional<View> checkpointView() {
+                Content frozen = cache.written;
+                return random.nextBoolean() ? Optional.of(target -> copy(frozen, target)) : Optional.empty();
+            }
+
+            @Override
+            public void verifyCheckpoint(Path checkpoint) throws IOException {
+                if (Files.exists(checkpoint.resolve(FAILS_TO_VERIFY))) {
+                    throw new IOException("the checkpoint is corrupt");
+                }
+            }
+
+            private void copy(Content content, Path target) throws IOException {
+                content.writeTo(Files.createDirectory(target));
+                switch (node.cluster().world().nowNanos() < CRASHES_NANOS ? random.nextInt(10) : -1) {
+                    case 0 -> throw new IOException("the copy has failed");
+                    case 1 -> Files.createFile(target.resolve(FAILS_TO_OPEN));
+                    case 2 -> {
+                        new Content(content.position(), content.count() ^ 1).writeTo(target);
+                        Files.createFile(target.resolve(FAILS_TO_VERIFY));
+                    }
+                    default -> {}
+                }
                 // Large enough for several chunks, and different on each server.
                 byte[] padding = new byte[random.nextInt(4_000)];
                 random.nextBytes(padding);
@@ -222,7 +258,7 @@ public final class SimulatedStores {
             @Override
             public void close() {
                 // An install is too short for the usual faults to hit it.
-                if (node.cluster().world().nowNanos() < CRASHES_NANOS && random.nextInt(3) == 0) {
+                if (node.cluster().world().nowNanos() < CRASHES_NANOS && random.nextInt(5) == 0) {
                     node.losePowerWhileWriting(1 + random.nextInt(3));
                 }
                 faults.afterOperation("close");

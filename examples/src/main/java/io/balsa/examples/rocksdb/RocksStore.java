@@ -1,6 +1,7 @@
 package io.balsa.examples.rocksdb;
 
 import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.Verifiable;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
@@ -17,7 +18,7 @@ import org.rocksdb.WriteOptions;
 
 /** Values by key in RocksDB. A command is a key of 8 bytes, and then its value. */
 // docs/library.md begins here.
-final class RocksStore implements DiskState {
+final class RocksStore implements DiskState, Verifiable {
     private static final byte[] POSITION = {0}; // no key of the application
 
     private final Options options = new Options().setCreateIfMissing(true);
@@ -26,6 +27,14 @@ final class RocksStore implements DiskState {
 
     RocksStore(Path directory) throws RocksDBException {
         db = RocksDB.open(options, directory.toString());
+    }
+
+    byte[] get(byte[] key) { // group.read(store -> store.get(key))
+        try {
+            return db.get(key);
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override
@@ -57,6 +66,26 @@ final class RocksStore implements DiskState {
     public void checkpoint(Path directory) throws RocksDBException {
         try (Checkpoint checkpoint = Checkpoint.create(db)) { // flushes, then makes hard links
             checkpoint.createCheckpoint(directory.toString());
+        }
+    }
+
+    @Override
+    public void verifyCheckpoint(Path directory) throws RocksDBException {
+        try (RocksDB copy = RocksDB.openReadOnly(options, directory.toString())) {
+            copy.verifyChecksum();
+        }
+    }
+
+    @Override
+    public void digest(Digest digest) throws RocksDBException {
+        try (RocksIterator entries = db.newIterator()) { // does not see later writes
+            digest.resumeCommands();
+            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                if (!Arrays.equals(entries.key(), POSITION)) {
+                    digest.add(entries.key(), entries.value());
+                }
+            }
+            entries.status(); // throws if an error has ended the loop
         }
     }
 

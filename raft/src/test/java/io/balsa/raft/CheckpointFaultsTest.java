@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.node.NodeCheckpoints;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Health;
 import io.balsa.raft.port.ReadConsistency;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,8 +85,12 @@ class CheckpointFaultsTest extends GroupFixture {
             }
         }
 
-        String problem() throws ReflectiveOperationException {
-            return NodeCheckpoints.of(group.node()).checkpointProblem().orElse("");
+        String problem() {
+            return group.health().findingsOf(group.id()).stream()
+                    .filter(finding -> finding.part().equals("checkpoint"))
+                    .map(Health.Finding::detail)
+                    .findFirst()
+                    .orElse("");
         }
 
         ClientResponse backUp() throws Exception {
@@ -235,7 +239,6 @@ class CheckpointFaultsTest extends GroupFixture {
         write();
         assertThat(third.localWords()).startsWith("word0");
 
-        lead(second);
         assertAllHaveAllWrites();
         assertThat(second.problem() + third.problem()).isEmpty();
     }
@@ -245,12 +248,10 @@ class CheckpointFaultsTest extends GroupFixture {
     void aFollowerThatOpensNoCheckpointBlamesOnlyOneLeader(boolean isHosted) throws Exception {
         startWithLaggard(isHosted);
         third.fault = Fault.RESTORE_FAILS;
+        second.fault = Fault.FAILS_TO_OPEN;
         third.launch(isHosted);
         await(() -> !first.problem().isEmpty());
-        assertThat(third.problem()).contains("unknown format");
 
-        second.fault = Fault.FAILS_TO_OPEN;
-        lead(second);
         await(() -> third.problem().contains("IllegalArgumentException"));
         second.recover();
         await(() -> third.problem().contains("unknown format"));
@@ -302,6 +303,10 @@ class CheckpointFaultsTest extends GroupFixture {
         sick.fault = Fault.FAILS_TO_VERIFY;
         assertThat(sick.backUp()).asString().contains("its checkpoint is corrupt");
         assertThat(sick.problem()).contains("checksum mismatch");
+        await(() -> sick.group
+                .leader()
+                .filter(leader -> !leader.equals(sick.group.id()))
+                .isPresent());
         compact(sick);
 
         sick.fault = Fault.COPY_HANGS;

@@ -10,6 +10,7 @@ public enum Part {
     APPLY("applying commands"),
     READ("running a read"),
     SNAPSHOT("taking a snapshot or checkpoint"),
+    CHECKPOINT("copying its store"),
     RESTORE("restoring a snapshot"),
     VALIDATOR("validating a command"),
     LISTENER("calling a listener"),

@@ -336,7 +336,7 @@ final class Applier implements Task {
                 restoring.decrementAndGet();
                 applied = true;
             } else if (next instanceof Validate validate) {
-                validate.action().run();
+                activities.run(Part.RESTORE, true, validate.action());
                 restoring.decrementAndGet();
             } else if (next instanceof TakeSnapshot) {
                 snapshots.request();

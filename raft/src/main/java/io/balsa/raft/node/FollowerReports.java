@@ -4,6 +4,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;
 import java.util.ArrayList;
@@ -39,10 +40,12 @@ final class FollowerReports {
             return silentPeriods > MAX_SILENT_PERIODS;
         }
 
+        /** What keeps it from serving. A member that can't make checkpoints is still better than a leader that hangs. */
         Optional<Health.Finding> problem() {
             return report.stream()
                     .flatMap(known -> known.findings().stream())
                     .filter(finding -> finding.isProblem() && !excused.contains(finding.part()))
+                    .filter(finding -> !finding.part().equals(Part.CHECKPOINT.label()))
                     .findFirst();
         }
 
@@ -61,7 +64,10 @@ final class FollowerReports {
 
         /** Whether it should lead only if no other member can. */
         boolean isSuspect() {
-            return report.filter(known -> known.isSlow() || known.hasResigned()).isPresent();
+            return report.filter(known -> known.isSlow()
+                            || known.hasResigned()
+                            || known.problem().isPresent())
+                    .isPresent();
         }
     }
 

@@ -10,8 +10,8 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
-import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
@@ -191,6 +191,12 @@ final class NodeMachinery {
             verified.divergence()
                     .ifPresent(differs -> found.add(
                             Part.DIGEST.finding(node.id, true, "has failed a verification: " + differs.problem())));
+        }
+        if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
+            checkpoints
+                    .checkpointProblem()
+                    .ifPresent(
+                            problem -> found.add(Part.CHECKPOINT.finding(node.id, true, "has a problem: " + problem)));
         }
         return found;
     }

@@ -72,7 +72,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
     boolean hasSickLog() {
         return groups.values().stream()
                 .flatMap(member -> member.node.health().findingsOf(member.node.id()).stream())
-                .anyMatch(finding -> finding.part().equals(Part.LOG.label()));
+                .anyMatch(Part.LOG::isNamedBy);
     }
 
     /** An earlier version announces none, and counts with the default. */

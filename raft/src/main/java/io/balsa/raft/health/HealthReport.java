@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * @param stateBusyPercent the share of the time in which entries waited for the state
  * @param isSlow whether the sender is persistently much slower than another member
  * @param hasResigned whether the sender has recently given up the leadership because it was sick
+ * @param isOutvoted whether the sender's state differs from that of a majority
  * @param findings a follower's own, or all that a leader knows
  */
 public record HealthReport(
@@ -31,7 +32,7 @@ public record HealthReport(
         long stateLagNanos,
         int stateBusyPercent,
         boolean isSlow,
-        boolean hasResigned,
+        boolean hasResigned, boolean isOutvoted,
         List<Health.Finding> findings) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
@@ -63,7 +64,10 @@ public record HealthReport(
         return findings.stream().filter(Health.Finding::isProblem).findFirst();
     }
 
-    public byte[] encode() {
+    /** The first problem that keeps the sender from leading. One that lacks checkpoints, or differs like all others, still beats a leader that hangs. */
+public Optional<Health.Finding> disqualification() { return findings.stream().filter(finding -> finding.isProblem() && !Part.CHECKPOINT.isNamedBy(finding)).filter(finding -> isOutvoted || !Part.DIGEST.isNamedBy(finding)).findFirst(); }
+
+public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(MAGIC);
@@ -72,7 +76,7 @@ public record HealthReport(
             out.writeLong(stateLagNanos);
             out.writeByte(stateBusyPercent);
             out.writeBoolean(isSlow);
-            out.writeBoolean(hasResigned);
+            out.writeBoolean(hasResigned); out.writeBoolean(isOutvoted);
             List<Health.Finding> sent = findings.subList(0, Math.min(findings.size(), MAX_FINDINGS));
             out.writeByte(sent.size());
             for (Health.Finding finding : sent) {
@@ -99,7 +103,7 @@ public record HealthReport(
                             in.readUnsignedByte(),
                             in.readBoolean(),
                             in.readBoolean(),
-                            readFindings(in)));
+                            in.readBoolean(), readFindings(in)));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

@@ -49,7 +49,7 @@ public final class Vitals {
 
     private final NodeId self;
     private final Activities activities;
-    private final Supplier<List<Health.Finding>> conditions;
+    private final Conditions conditions;
     private final long toleranceNanos;
 
     // Used by the driver only.
@@ -73,13 +73,19 @@ public final class Vitals {
             long heldBySnapshot,
             Optional<Part> slow) {}
 
-    /**
-     * Starts without lag.
-     *
-     * @param conditions the findings that are not about time, such as corruption; called by any thread, and must not block
-     */
-    public Vitals(
-            NodeId self, Duration electionTimeout, Activities activities, Supplier<List<Health.Finding>> conditions) {
+    /** What is known about a member besides its lag. Called by any thread, and must not block. */
+public interface Conditions {
+List<Health.Finding> findings();
+
+/** Whether its state differs from that of a majority. */
+default boolean isOutvoted() { return false; }
+
+/** Whether its store is making a checkpoint. One that hangs becomes a finding. */
+default boolean isCheckpointing() { return false; }
+}
+
+public Vitals(
+            NodeId self, Duration electionTimeout, Activities activities, Conditions conditions) {
         this.self = self;
         this.activities = activities;
         this.conditions = conditions;
@@ -210,20 +216,16 @@ public final class Vitals {
         return measured.heldBySnapshot >= toleranceNanos || activities.nanosIn(Part.VALIDATOR) >= 2 * toleranceNanos;
     }
 
-    /** Whether its data can't be trusted, or passed on. */
-    public boolean isDefective() {
-        return !defects().isEmpty();
-    }
+    /** See {@link Conditions#isOutvoted}. */
+public boolean isOutvoted() { return conditions.isOutvoted(); }
 
-    /** The parts that make it {@linkplain #isDefective defective}. */
-    public Set<String> defects() {
-        return conditions.get().stream()
-                .filter(Health.Finding::isProblem)
-                .map(Health.Finding::part)
-                .collect(Collectors.toSet());
-    }
+/** Whether a follower could not catch up from this member's store. */
+public boolean hasCheckpointProblem() { return conditions.findings().stream().anyMatch(Part.CHECKPOINT::isNamedBy); }
 
-    /**
+/** Whether commands wait for the store to copy itself. */
+public boolean waitsForCheckpoint() { return activities.nanosIn(Part.SNAPSHOT) > 0 && conditions.isCheckpointing(); }
+
+/**
      * Whether this leader's state is saturated, and a follower that is nearly as fast is about to have a problem. Under lasting overload it would fall
      * behind without bound. A sick follower holds up nobody.
      */
@@ -248,7 +250,7 @@ public final class Vitals {
     public List<Health.Finding> findings() {
         Measured now = measured;
         List<Health.Finding> findings = lagFindings(now);
-        conditions.get().forEach(condition -> add(findings, condition));
+        conditions.findings().forEach(condition -> add(findings, condition));
         boolean isHeld = now.heldBySnapshot >= toleranceNanos;
         if (isHeld || now.snapshot >= SNAPSHOT_TOLERANCES * toleranceNanos) {
             add(
@@ -338,8 +340,7 @@ public final class Vitals {
                 Math.max(now.stateLag, callNanos >= PERIOD_NANOS ? callNanos : 0),
                 now.stateBusyPercent,
                 now.slow.isPresent(),
-                hasResigned,
-                findings);
+                hasResigned, isOutvoted(), findings);
     }
 
     private static String inWords(long nanos) {

@@ -221,7 +221,7 @@ public final class RaftMeters implements AutoCloseable {
                     null,
                     tags.and("part", part.label()),
                     own -> own.health().findingsOf(own.id()).stream()
-                            .filter(finding -> finding.part().equals(part.label()))
+                            .filter(part::isNamedBy)
                             .mapToInt(finding -> finding.isProblem() ? 2 : 1)
                             .sum());
         }

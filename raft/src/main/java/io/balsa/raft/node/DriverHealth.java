@@ -64,7 +64,7 @@ final class DriverHealth {
     /** Whether the followers were last told of any finding. */
     private boolean hasSentFindings;
 
-    private boolean waitsForFollower;
+    private boolean waitsForFollower; private boolean hasCopied;
 
     private volatile List<Health.Finding> ofOthers = List.of();
 
@@ -136,14 +136,27 @@ final class DriverHealth {
         if (core.role() == Role.LEADER) {
             poll();
             // Commands wait during a transfer, so one that has failed is not retried at once.
-            if (periodNanos - resignedNanos >= toleranceNanos) {
+            if (!staysForCheckpoint() && periodNanos - resignedNanos >= toleranceNanos) {
                 Succession.successorOfSick(vitals, hasResigned(), followers.live())
                         .ifPresent(this::resign);
             }
         }
     }
 
-    private void poll() {
+    /**
+     * Whether this leader lags only because it has copied its store for a follower. A successor would have to begin that again, and the follower would
+     * never catch up.
+     */
+private boolean staysForCheckpoint() {
+hasCopied = followers.live().stream().anyMatch(follower -> follower.progress.mode().equals("SNAPSHOT"))
+&& (vitals.waitsForCheckpoint() || (hasCopied && vitals.isSlow() && !vitals.isStateHung()));
+return hasCopied && !vitals.hasCheckpointProblem();
+}
+
+/** Whether this member must pass its state to no other. */
+boolean withholdsSnapshots() { return isDiskStalled() || vitals.isOutvoted(); }
+
+private void poll() {
         polledNanos = time.tickedNanos();
         ofOthers = followers.findings();
         HealthReport report = report();
@@ -184,7 +197,7 @@ final class DriverHealth {
 
     void received(NodeId from, HealthReport report) {
         if (core.role() == Role.LEADER) {
-            followers.received(from, report, vitals.defects());
+            followers.received(from, report);
             ofOthers = followers.findings();
         } else if (core.leader().equals(Optional.of(from))) {
             ofLeader = Optional.of(report);
@@ -232,7 +245,7 @@ final class DriverHealth {
                     || (hasHadLeader()
                             && (vitals.isSlow()
                                     || vitals.isStalled()
-                                    || vitals.isDefective()
+                                    || vitals.isOutvoted()
                                     || vitals.blocksCommands()));
         }
         return (message instanceof Message.AppendEntries || message instanceof Message.RequestVote) && isDiskStalled();

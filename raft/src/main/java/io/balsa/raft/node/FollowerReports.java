@@ -32,28 +32,17 @@ final class FollowerReports {
         boolean isCurrent;
 
         private int silentPeriods;
-        /** The parts that are defective on the leader too. If all replicas differ, one must still be able to replace a leader that hangs. */
-        private Set<String> excused = Set.of();
-
-        /** Whether only its log can be judged, since it or the transport knows no reports. */
+        
+/** Whether only its log can be judged, since it or the transport knows no reports. */
         boolean isMute() {
             return silentPeriods > MAX_SILENT_PERIODS;
         }
 
-        /** What keeps it from serving. A member that can't make checkpoints is still better than a leader that hangs. */
-        Optional<Health.Finding> problem() {
-            return report.stream()
-                    .flatMap(known -> known.findings().stream())
-                    .filter(finding -> finding.isProblem() && !excused.contains(finding.part()))
-                    .filter(finding -> !finding.part().equals(Part.CHECKPOINT.label()))
-                    .findFirst();
-        }
-
-        /** Whether it has no problem, and its log and its state have reached an index. */
+        /** Whether it is not disqualified, and its log and its state have reached an index. */
         boolean canServe(long index) {
             return progress.matchIndex() >= index
                     && report.filter(known ->
-                                    known.appliedIndex() >= index && problem().isEmpty())
+                                    known.appliedIndex() >= index && known.disqualification().isEmpty())
                             .isPresent();
         }
 
@@ -121,11 +110,10 @@ final class FollowerReports {
         }
     }
 
-    void received(NodeId from, HealthReport report, Set<String> ownDefects) {
+    void received(NodeId from, HealthReport report) {
         Follower follower = followers.get(from);
         if (follower != null) {
             follower.report = Optional.of(report);
-            follower.excused = ownDefects;
             follower.isCurrent = report.appliedIndex() >= earlierAppliedIndex;
             follower.silentPeriods = 0;
         }

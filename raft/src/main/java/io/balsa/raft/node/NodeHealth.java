@@ -86,7 +86,9 @@ final class NodeHealth {
             return Optional.of(
                     new ClientResponse.Answer(0, driver.health().report().encode()));
         }
-        if (!redirects()) {
+        if (request instanceof ClientRequest.SnapshotPart && vitals.isOutvoted()) {
+return Optional.of(new ClientResponse.Unavailable("the state of node " + parts.self() + " differs from that of the majority; back up another member")); }
+if (!redirects()) {
             return Optional.empty();
         }
         if (request instanceof ClientRequest.Propose) {

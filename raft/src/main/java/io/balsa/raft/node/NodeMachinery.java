@@ -113,7 +113,7 @@ final class NodeMachinery {
                 change -> activities.run(Part.LISTENER, false, () -> node.roleListener.onRoleChange(change)),
                 node.executor);
         watch = new DriverWatch(options.electionTimeout(), announcer::announce);
-        Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, this::conditions);
+        Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, new DataConditions(node));
         if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
             tasks.add(
                     slot("checkpoint", TaskKind.BULK),
@@ -182,23 +182,6 @@ final class NodeMachinery {
     private void announce(Ready.RoleChange change) {
         leaders.note(change);
         watch.announce(change);
-    }
-
-    /** See {@link Vitals}. */
-    private List<Health.Finding> conditions() {
-        List<Health.Finding> found = new ArrayList<>();
-        if (node.stateMachine instanceof Divergence.Source verified) {
-            verified.divergence()
-                    .ifPresent(differs -> found.add(
-                            Part.DIGEST.finding(node.id, true, "has failed a verification: " + differs.problem())));
-        }
-        if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
-            checkpoints
-                    .checkpointProblem()
-                    .ifPresent(
-                            problem -> found.add(Part.CHECKPOINT.finding(node.id, true, "has a problem: " + problem)));
-        }
-        return found;
     }
 
     private TaskSlot slot(String role, TaskKind kind) {

@@ -392,7 +392,7 @@ final class RaftDriver implements Task {
         if (tick.pausedMillis() > 0 && !hasSlept) {
             pauses.tell(TimeUnit.MILLISECONDS.toNanos(tick.pausedMillis()));
         }
-        snapshots.ifPresent(transfer -> transfer.setPaused(health.isDiskStalled()));
+        snapshots.ifPresent(transfer -> transfer.setPaused(health.withholdsSnapshots()));
         clients.endOverdueReads(time.tickedNanos());
         promise.update(time.tickedNanos());
         return 1;

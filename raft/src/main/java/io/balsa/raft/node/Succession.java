@@ -49,12 +49,12 @@ final class Succession {
      * takes over only from a leader that is stuck or corrupt. A mute follower may be as slow as the leader, and gets a single try.
      */
     static Optional<NodeId> successorOfSick(Vitals own, boolean hasResigned, Collection<Follower> followers) {
-        boolean isUnfit = own.isDefective() || own.blocksCommands();
-        boolean mustGo = own.isDefective() || own.isStuck();
+        boolean lacksCheckpoints = own.hasCheckpointProblem();
+boolean isUnfit = own.isOutvoted() || own.blocksCommands();
+        boolean mustGo = own.isOutvoted() || lacksCheckpoints || own.isStuck();
         return voters(followers).stream()
                 .filter(Follower::keepsUp)
-                .filter(follower ->
-                        (isUnfit && follower.report.orElseThrow().problem().isEmpty())
+                .filter(follower -> isUnfit || (lacksCheckpoints && follower.report.orElseThrow().problem().isEmpty())
                                 || own.isOutrunBy(follower.report.orElseThrow()))
                 .filter(follower -> mustGo || !follower.report.orElseThrow().hasResigned())
                 .max(BY_FITNESS)
@@ -92,8 +92,8 @@ final class Succession {
         boolean mustCatchUp = request instanceof ClientRequest.ChangeMembership
                 || voters(followers).stream().anyMatch(other -> other.canServe(appliedIndex));
         return follower.report
-                .filter(report -> mustCatchUp || follower.problem().isPresent())
-                .<Verdict>map(report -> new Reject(follower.problem()
+                .filter(report -> mustCatchUp || report.disqualification().isPresent())
+                .<Verdict>map(report -> new Reject(report.disqualification()
                         .map(Health.Finding::detail)
                         .orElse("node " + follower.progress.id() + " has not caught up: it has applied "
                                 + Math.min(report.appliedIndex(), follower.progress.matchIndex()) + " of "

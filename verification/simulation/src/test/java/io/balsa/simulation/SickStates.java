@@ -53,7 +53,7 @@ final class SickStates {
 
         @Override
         public Optional<Divergence> divergence() {
-            return Optional.of(new Divergence("it differs", false)).filter(any -> member.differs);
+            return Optional.of(new Divergence("it differs", member.group.members.stream().anyMatch(other -> !other.differs))).filter(any -> member.differs);
         }
 
         @Override
@@ -170,11 +170,13 @@ final class SickStates {
     private static final class Store implements DiskState {
         private static final String FILE = "position";
         private final SickMember member;
-        private byte[] position;
+        private final Path directory;
+private byte[] position;
 
         Store(SickMember member, Path directory) throws IOException {
             this.member = member;
-            this.position = Files.exists(directory.resolve(FILE)) ? Files.readAllBytes(directory.resolve(FILE)) : null;
+            this.directory = directory;
+this.position = Files.exists(directory.resolve(FILE)) ? Files.readAllBytes(directory.resolve(FILE)) : null;
         }
 
         @Override
@@ -190,8 +192,7 @@ final class SickStates {
         }
 
         @Override
-        public void sync() {
-            member.call(Site.SYNC);
+        public void sync() throws IOException { member.call(Site.SYNC); Files.write(directory.resolve(FILE), position);
         }
 
         @Override

@@ -1,0 +1,45 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.health.Part;
+import io.balsa.raft.health.Vitals;
+import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.hosted.Divergence;
+import io.balsa.raft.port.Health;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What verifications and checkpoints have found out about a node's data. Thread-safe. */
+final class DataConditions implements Vitals.Conditions {
+    private final NodeDescription node;
+
+    DataConditions(NodeDescription node) {
+        this.node = node;
+    }
+
+    private Optional<Divergence> divergence() {
+        return node.stateMachine instanceof Divergence.Source verified ? verified.divergence() : Optional.empty();
+    }
+
+    private Optional<Checkpoints> checkpoints() {
+        return node.snapshots.filter(Checkpoints.class::isInstance).map(Checkpoints.class::cast);
+    }
+
+    @Override
+    public List<Health.Finding> findings() {
+        List<Health.Finding> found = new ArrayList<>();
+        divergence().ifPresent(differs -> found.add(Part.DIGEST.finding(node.id, true, "has failed a verification: " + differs.problem())));
+        checkpoints().flatMap(Checkpoints::checkpointProblem).ifPresent(problem -> found.add(Part.CHECKPOINT.finding(node.id, true, "has a problem: " + problem)));
+        return found;
+    }
+
+    @Override
+    public boolean isOutvoted() {
+        return divergence().filter(Divergence::isOutvoted).isPresent();
+    }
+
+    @Override
+    public boolean isCheckpointing() {
+        return checkpoints().filter(Checkpoints::isCheckpointing).isPresent();
+    }
+}

@@ -729,6 +729,7 @@
             <printSummary>${balsa.test.summary}</printSummary>
             <systemPropertyVariables>
               <balsa.test.seed>${balsa.test.seed}</balsa.test.seed>
+              <balsa.log.direct>true</balsa.log.direct>
             </systemPropertyVariables>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>
@@ -753,6 +754,7 @@
             <printSummary>${balsa.test.summary}</printSummary>
             <systemPropertyVariables>
               <balsa.test.seed>${balsa.test.seed}</balsa.test.seed>
+              <balsa.log.direct>true</balsa.log.direct>
             </systemPropertyVariables>
             <additionalClasspathElements>
               <additionalClasspathElement>${balsa.test.rules}</additionalClasspathElement>

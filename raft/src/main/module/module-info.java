@@ -40,6 +40,14 @@ module io.balsa.raft {
     exports io.balsa.raft.heap to
             io.balsa.lock,
             io.balsa.statemachine;
+    exports io.balsa.raft.logging to
+            io.balsa.backends,
+            io.balsa.cap,
+            io.balsa.discovery,
+            io.balsa.lock,
+            io.balsa.spring,
+            io.balsa.statemachine,
+            io.balsa.transaction;
     exports io.balsa.raft.metrics to
             io.balsa.statemachine;
     exports io.balsa.raft.sessions to

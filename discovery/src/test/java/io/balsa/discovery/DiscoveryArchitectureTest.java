@@ -67,7 +67,7 @@ class DiscoveryArchitectureTest {
                         Stream.of(
                                 module,
                                 "java..",
-                                "org.slf4j..",
+                                "io.balsa.raft.logging",
                                 "io.balsa.discovery",
                                 "io.balsa.discovery.backend..",
                                 "io.balsa.statemachine.session..",

@@ -78,7 +78,7 @@ class LockArchitectureTest {
                         Stream.of(
                                 locks,
                                 "java..",
-                                "org.slf4j..",
+                                "io.balsa.raft.logging",
                                 "io.balsa.lock",
                                 "io.balsa.lock.backend..",
                                 "io.balsa.statemachine.session..",

@@ -47,6 +47,7 @@ class ArchitectureTest {
     private static final String MEMORY = ROOT + ".memory";
     private static final String ASSEMBLY = ROOT + ".assembly";
     private static final String HEAP = ROOT + ".heap";
+    private static final String LOGGING = ROOT + ".logging";
     private static final String TLS = ROOT + ".tls";
     private static final String PROTO = ROOT + ".proto";
 
@@ -222,10 +223,11 @@ class ArchitectureTest {
             .beFreeOfCycles();
 
     /**
-     * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages.
+     * Classes in the package {@code from} use only those of this project's classes that are in the allowed packages, and logging.
      */
     private static ArchRule ours(String from, String... allowed) {
-        String[] patterns = new String[allowed.length];
+        String[] patterns = new String[allowed.length + 1];
+        patterns[allowed.length] = LOGGING;
         for (int i = 0; i < allowed.length; i++) {
             patterns[i] = allowed[i] + "..";
         }

@@ -8,6 +8,7 @@ import io.balsa.cap.detection.PartitionDetector;
 import io.balsa.cap.detection.PartitionDetector.Outgoing;
 import io.balsa.cap.detection.PeerState;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.SystemClock;
@@ -20,8 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out that the network has fallen apart, and leads a node through it.
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. A thread of its own looks at the cluster a few times in each interval of the detection, and tells the listeners.
  */
 public final class CapManager implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CapManager.class);
+    private static final Log LOG = Log.of(CapManager.class);
     private static final int LOOKS_IN_AN_INTERVAL = 5;
 
     private final CapOptions options;

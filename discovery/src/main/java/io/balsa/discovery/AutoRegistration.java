@@ -4,6 +4,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -12,8 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one instance of an application registered until it is closed. It also works if the registry is down at first, and
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. No method but {@link #close} waits for the registry.
  */
 public final class AutoRegistration implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(AutoRegistration.class);
+    private static final Log LOG = Log.of(AutoRegistration.class);
     private static final long BETWEEN_WRITES_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Short, since an instance gets no calls until it is registered. */
     static final Backoff BACKOFF = new Backoff(BETWEEN_WRITES_NANOS, TimeUnit.SECONDS.toNanos(3));

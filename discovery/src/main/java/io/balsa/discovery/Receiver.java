@@ -3,11 +3,10 @@ package io.balsa.discovery;
 import io.balsa.discovery.ServiceUpdate.Listed;
 import io.balsa.discovery.ServiceUpdate.Reason;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.ServiceWatch;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the updates of a {@link ServiceCopy} to one listener. Only a limited number of changes waits for a slow listener. Beyond
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * <p>Lock order: the copy's lock first, then the receiver's.
  */
 final class Receiver implements ServiceWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
+    private static final Log LOG = Log.of(Receiver.class);
 
     /** The demand of a listener that takes all updates. */
     static final long UNLIMITED = Long.MAX_VALUE;

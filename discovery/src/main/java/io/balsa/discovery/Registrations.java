@@ -4,6 +4,7 @@ import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The instances that this process registered. Requests for one instance run one after the other, in the order of the calls, so
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 // Results and failures reach the caller's future.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Registrations {
-    private static final Logger LOG = LoggerFactory.getLogger(Registrations.class);
+    private static final Log LOG = Log.of(Registrations.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private record Key(String service, String id) {

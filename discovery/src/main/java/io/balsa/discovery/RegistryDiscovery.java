@@ -6,6 +6,7 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -18,12 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** {@link ServiceDiscovery} over any {@link RegistryBackend}. */
 public final class RegistryDiscovery implements ServiceDiscovery {
-    private static final Logger LOG = LoggerFactory.getLogger(RegistryDiscovery.class);
+    private static final Log LOG = Log.of(RegistryDiscovery.class);
 
     /** A backend completes its requests within their timeout. A caller waits this much longer before it gives up itself. */
     private static final Duration SLACK = Duration.ofSeconds(2);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.discovery.backend.InstanceJson;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.io.IOException;
@@ -21,15 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the last known instances in a file, for the next start of the application. The file is replaced as a whole, a second
  * after a change. Lists that were not used for 30 days are dropped.
  */
 final class SavedLists {
-    private static final Logger LOG = LoggerFactory.getLogger(SavedLists.class);
+    private static final Log LOG = Log.of(SavedLists.class);
     private static final int VERSION = 1;
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MOST_WAIT_SECONDS = 2;

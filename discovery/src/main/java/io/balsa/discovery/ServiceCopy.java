@@ -6,6 +6,7 @@ import io.balsa.discovery.ServiceUpdate.Listed;
 import io.balsa.discovery.ServiceUpdate.Reason;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.time.Duration;
@@ -14,12 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A local copy of some services of the registry. One watch keeps it up to date, for all callers in this process. */
 final class ServiceCopy implements RegistryListener {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceCopy.class);
+    private static final Log LOG = Log.of(ServiceCopy.class);
 
     private record Key(String service, String id) implements Comparable<Key> {
         static Key of(ServiceInstance instance) {

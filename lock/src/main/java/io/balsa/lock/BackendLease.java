@@ -6,6 +6,7 @@ import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.SessionExpiredException;
 import java.lang.StackWalker.StackFrame;
@@ -15,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The lease of a held lock. Its validity is measured with this process's monotonic clock.
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
 // A failed renewal is repeated. If all fail, the lease is lost.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class BackendLease implements LockLease {
-    private static final Logger LOG = LoggerFactory.getLogger(BackendLease.class);
+    private static final Log LOG = Log.of(BackendLease.class);
 
     /** Automatic renewal starts after this part of the wanted TTL. */
     private static final int RENEW_DIVISOR = 3;

@@ -2,19 +2,18 @@ package io.balsa.lock;
 
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.InvalidRequestException;
 import io.balsa.statemachine.session.Registration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Campaigns in an election, and again after each leadership, until it is closed. Thread-safe. */
 // No caller waits for these futures. A lock that can't be released ends with its TTL.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class LastingCampaign implements Registration {
-    private static final Logger LOG = LoggerFactory.getLogger(LastingCampaign.class);
+    private static final Log LOG = Log.of(LastingCampaign.class);
 
     /**
      * The pause after a leadership that was shorter than this, or whose work could not begin. Other candidates get a chance, and

@@ -1,6 +1,7 @@
 package io.balsa.lock;
 
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.LockListener;
 import io.balsa.statemachine.session.LockWatch;
@@ -16,8 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Elects one leader among the processes that campaign under a name, and reports the leader to observers.
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. {@link #close} ends all campaigns and resigns. The session stays open.
  */
 public final class LeaderElection implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+    private static final Log LOG = Log.of(LeaderElection.class);
 
     /** {@link #close} waits this long for listeners to stop the leader's work. */
     private static final long LONGEST_END_SECONDS = 10;

@@ -1,10 +1,9 @@
 package io.balsa.lock;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One leadership of a {@link LastingCampaign}, as the lease that the listener gets. Releasing this lease resigns. The campaign
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
 // A lock that can't be released ends with its TTL.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Leadership extends ForwardingLease {
-    private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+    private static final Log LOG = Log.of(Leadership.class);
 
     /** Completed when the leadership is over: with true if this process resigned, false if the lock was lost. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.balsa.lock;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leases of one lock object. Finds the lease that a caller means if it names only the key:
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"})
 final class LeasesByKey {
-    private static final Logger LOG = LoggerFactory.getLogger(LeasesByKey.class);
+    private static final Log LOG = Log.of(LeasesByKey.class);
 
     /** More keys than one thread locks at once. */
     private static final int MAX_KEYS = 1_000;

@@ -6,6 +6,7 @@ import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.UnicodeText;
 import java.lang.StackWalker.StackFrame;
 import java.time.Duration;
@@ -17,8 +18,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Offers the locks of any {@link LockBackend} as leases: measures their time, renews them, reports their loss, and counts
@@ -33,7 +32,7 @@ public final class LeasingLock implements DistributedLock {
     /** Longer waits count as this one, so that no backend has an overflow. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(3_650);
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeasingLock.class);
+    private static final Log LOG = Log.of(LeasingLock.class);
     private static final String PACKAGE = LeasingLock.class.getPackageName() + ".";
 
     private final LockBackend backend;

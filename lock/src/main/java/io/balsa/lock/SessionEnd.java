@@ -1,13 +1,12 @@
 package io.balsa.lock;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionState;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the end of a session to all its leases, through one listener at the session. A listener for each lease would cost too
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * only the leases of the lost session are called. Thread-safe.
  */
 final class SessionEnd implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionEnd.class);
+    private static final Log LOG = Log.of(SessionEnd.class);
 
     private final Session session;
     private final Registration registration;

@@ -5,6 +5,7 @@ import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.LeaderHint;
@@ -25,12 +26,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives a {@link GroupCatalog} its thread, its connections and its files, and starts and stops replicas for it on other threads. */
 final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CatalogDriver.class);
+    private static final Log LOG = Log.of(CatalogDriver.class);
     private static final String TOPIC = "group-catalog";
     private static final int MAX_QUEUED_MESSAGES = 16 << 10;
     private static final long CLOSE_SECONDS = 30;

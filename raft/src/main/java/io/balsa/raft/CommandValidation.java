@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -11,15 +12,13 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the application reject commands before they reach the node. It is application code, so it runs on a thread of its own, and the commands keep
  * their order. Thread-safe.
  */
 final class CommandValidation implements RaftService, Task, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandValidation.class);
+    private static final Log LOG = Log.of(CommandValidation.class);
     private static final long CLOSE_MILLIS = 30_000;
     private static final ClientResponse CLOSED = new ClientResponse.Unavailable("the node was closed");
 

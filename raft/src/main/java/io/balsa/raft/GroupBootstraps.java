@@ -6,6 +6,7 @@ import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.ForwardingTransport;
@@ -28,8 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a group of {@link RaftGroups} bootstrap only with the {@linkplain BootstrapConsent consent} of all its initial members. A node counts an
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>A message is text: its kind, the group, and the members or the objection. One thread handles them all.
  */
 final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupBootstraps.class);
+    private static final Log LOG = Log.of(GroupBootstraps.class);
     private static final String TOPIC = "group-bootstrap";
 
     /** The command format that a host announces if it responds on this topic. Earlier versions announce none. */

@@ -5,17 +5,16 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.client.engine.GroupProposer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The commands and reads of one member or client, and what it has seen by them. Thread-safe. */
 final class GroupSession {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
+    private static final Log LOG = Log.of(GroupSession.class);
 
     private final GroupProposer proposer;
     private final RaftClient reads;

@@ -18,6 +18,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftHost;
@@ -53,12 +54,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Holds the parts that the groups of a process share, and starts each group. */
 final class GroupsHost implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupsHost.class);
+    private static final Log LOG = Log.of(GroupsHost.class);
 
     /** The queues of one group among many are smaller than those of a group that has the process for itself. */
     private static final long UNDER_WAY_BYTES = 16L << 20;

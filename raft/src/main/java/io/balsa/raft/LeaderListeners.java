@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RoleListener;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tells an application which member leads, and who the members are. It calls the listeners on the executor, one at a time and in order. */
 final class LeaderListeners implements RoleListener {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderListeners.class);
+    private static final Log LOG = Log.of(LeaderListeners.class);
 
     /** Short, since the listeners may need the thread that closes, or a lock that it holds. */
     private static final long CLOSE_SECONDS = 1;

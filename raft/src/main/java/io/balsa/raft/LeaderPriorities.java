@@ -23,8 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.balsa.raft.logging.Log;
 
 /**
  * Moves the leadership of groups to the members with the highest election priority. The core uses the priority only to delay elections, so the
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class LeaderPriorities implements MemberMessages.Receiver {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderPriorities.class);
+    private static final Log LOG = Log.of(LeaderPriorities.class);
     private static final String TOPIC = "group-priority";
 
     /** Commands wait during a transfer, so one that has failed is not retried soon. */

@@ -12,6 +12,7 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftNode;
@@ -38,8 +39,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One member of a group that replicates the state of an application. Each member has a log on disk, and a copy of
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * @param <M> the type of the state
  */
 public final class RaftGroup<M> implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
+    private static final Log LOG = Log.of(RaftGroup.class);
 
     private final RaftNode node;
     private final GroupFacts facts;

@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
@@ -9,15 +10,13 @@ import io.balsa.raft.sessions.SessionCommand;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a group has sessions: once all members have announced that they know them, and from their first use on. So a rolling upgrade never
  * shows their commands to a member of an earlier version. Thread-safe.
  */
 final class SessionSupport {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionSupport.class);
+    private static final Log LOG = Log.of(SessionSupport.class);
 
     /** A member that has just started may learn of a leader a moment before it hears from the other members. */
     private static final long GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -4,8 +4,8 @@ import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.NativeLong;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notices that the reader of standard output has exited. Java only learns that from a failed write, so {@code kv watch KEY | head -n 1} would hang
@@ -39,7 +39,7 @@ final class PipeReader {
                     return false;
                 }
             } catch (LinkageError noNativeCode) {
-                LoggerFactory.getLogger(PipeReader.class).debug("only a write will detect a closed pipe", noNativeCode);
+                Log.of(PipeReader.class).debug("only a write will detect a closed pipe", noNativeCode);
                 return false;
             }
         }

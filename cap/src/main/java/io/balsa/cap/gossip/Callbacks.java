@@ -1,17 +1,16 @@
 package io.balsa.cap.gossip;
 
 import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.logging.Log;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs code of the application that waits for answers, away from the driver's thread. Usually one thread runs all that came together, which
  * is quicker than a task for each. If a callback blocks, the next call of {@link #run} gives the rest to another thread.
  */
 final class Callbacks implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
+    private static final Log LOG = Log.of(Callbacks.class);
 
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final ApplicationThreads threads;

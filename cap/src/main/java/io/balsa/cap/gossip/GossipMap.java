@@ -9,6 +9,7 @@ import io.balsa.cap.gossip.core.Replica;
 import io.balsa.cap.gossip.core.Version;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.UnicodeText;
 import java.util.Collection;
 import java.util.List;
@@ -23,8 +24,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One map of bytes, on this node. Reads of this node's copy are answered at once, all else by the driver's thread of its
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * {@link io.balsa.raft.client.RequestException}.
  */
 public final class GossipMap {
-    private static final Logger LOG = LoggerFactory.getLogger(GossipMap.class);
+    private static final Log LOG = Log.of(GossipMap.class);
 
     /** Writes leave when they have this size together, well before one message could not carry them. */
     private static final long MAX_UNSENT_BYTES = 1 << 20;

@@ -3,6 +3,7 @@ package io.balsa.cap.gossip;
 import io.balsa.cap.gossip.core.MapMessage;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.MemoryBudget;
 import java.util.Collection;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the maps of a process in step with those of the other members. One thread does all their work. Thread-safe.
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Applications use {@link io.balsa.cap.map.EventualMaps}.
  */
 public final class GossipNode implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
+    private static final Log LOG = Log.of(GossipNode.class);
 
     /** How soon requests notice that their time is over, and further callbacks find a thread. */
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

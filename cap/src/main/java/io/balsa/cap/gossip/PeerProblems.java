@@ -2,18 +2,17 @@ package io.balsa.cap.gossip;
 
 import io.balsa.cap.gossip.core.MembersClock;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts dropped messages of other nodes, and logs the reason when it changes. Thread-safe. */
 final class PeerProblems {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerProblems.class);
+    private static final Log LOG = Log.of(PeerProblems.class);
 
     private final NodeId self;
     private final Map<NodeId, String> last = new ConcurrentHashMap<>();

@@ -7,6 +7,7 @@ import io.balsa.discovery.ServiceUpdate.Listed;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import java.time.Duration;
@@ -21,8 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The members of one service. Decides which of them can be chosen now, and the share of calls of each. Creates new
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>A rebuild visits all members. So a large pool applies a change to its member alone ({@link #amend}), and rebuilds less often the larger it is.
  */
 final class Pool {
-    private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
+    private static final Log LOG = Log.of(Pool.class);
 
     /**
      * After an update of the candidates, the next one waits for this many times its duration: some milliseconds with 100

@@ -6,19 +6,18 @@ import io.balsa.discovery.ServiceUpdate;
 import io.balsa.discovery.UpdateListener;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.ServiceWatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link Pool} up to date by a watch. If the registry ends the watch, for example because of an expired token, the last
  * known instances stay and the watch is started again, because the service may still work.
  */
 final class PoolUpdater implements UpdateListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PoolUpdater.class);
+    private static final Log LOG = Log.of(PoolUpdater.class);
 
     private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 30_000);
 

@@ -2,6 +2,7 @@ package io.balsa.discovery.health;
 
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.Session;
@@ -14,8 +15,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks the service instances that request it ({@link HealthCheckConfig}), while its node leads the cluster. So only one node
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * them, only their own reports count.
  */
 public final class HealthChecker implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(HealthChecker.class);
+    private static final Log LOG = Log.of(HealthChecker.class);
     private static final long LOOK_MILLIS = 1_000;
 
     /** The session and checks of one leadership. */

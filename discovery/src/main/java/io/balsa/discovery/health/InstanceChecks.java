@@ -3,6 +3,7 @@ package io.balsa.discovery.health;
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceEvent;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -18,15 +19,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks each instance at its interval and reports the results to the registry, for one leadership of a node. If an instance no
  * longer has a check, its mark as failing is removed.
  */
 final class InstanceChecks implements ServiceListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(InstanceChecks.class);
+    private static final Log LOG = Log.of(InstanceChecks.class);
     /** The interval between attempts to remove such a mark. */
     private static final Duration UNMARK_INTERVAL = Duration.ofSeconds(2);
 

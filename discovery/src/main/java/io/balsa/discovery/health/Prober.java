@@ -1,5 +1,6 @@
 package io.balsa.discovery.health;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,15 +16,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks many instances at once on one thread. It runs on the leader's machine, so its use of resources is limited: it has a
  * limited number of connections, and each ends with the timeout of its check.
  */
 final class Prober implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
+    private static final Log LOG = Log.of(Prober.class);
     private static final int BUFFER_BYTES = 4096;
     private static final long NEVER = Long.MAX_VALUE;
 

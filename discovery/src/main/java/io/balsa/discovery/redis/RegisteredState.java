@@ -2,13 +2,12 @@ package io.balsa.discovery.redis;
 
 import io.balsa.discovery.backend.InstanceJson;
 import io.balsa.discovery.redis.RegistryRequests.Listing;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state of some services in the registry.
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param instances the instances at that index, perhaps with slightly later changes
  */
 record RegisteredState(long index, long firstIndex, Map<String, Long> services, List<ServiceInstance> instances) {
-    private static final Logger LOG = LoggerFactory.getLogger(RegisteredState.class);
+    private static final Log LOG = Log.of(RegisteredState.class);
 
     static RegisteredState of(Listing listing) {
         List<String> entries = listing.entries();

@@ -9,6 +9,7 @@ import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
@@ -19,8 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All watches of one client. The registry publishes its changes. A regular request for all watches together finds changes whose
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 // The loop handles every result.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RegistryWatches implements RedisChannels.Listener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RegistryWatches.class);
+    private static final Log LOG = Log.of(RegistryWatches.class);
     private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(5);
     /** A message usually arrives within this time, so that no list is needed. */
     private static final long MESSAGE_MILLIS = 100;

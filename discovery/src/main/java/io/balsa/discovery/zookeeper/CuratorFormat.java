@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.discovery.backend.InstanceJson;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import java.io.ByteArrayOutputStream;
@@ -15,8 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Converts instances to and from the JSON of Curator's {@code JsonInstanceSerializer}.
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * For the same reason, this class reads the payload only as text.
  */
 final class CuratorFormat {
-    private static final Logger LOG = LoggerFactory.getLogger(CuratorFormat.class);
+    private static final Log LOG = Log.of(CuratorFormat.class);
     private static final JsonFactory JSON = new JsonFactory();
     private static final String OWN_FIELD = "balsa";
     private static final String SPRING_PAYLOAD = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";

@@ -8,6 +8,7 @@ import io.balsa.discovery.ServiceUpdate.Kind;
 import io.balsa.discovery.backend.RegistryListener;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.Registration;
@@ -28,8 +29,6 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Follows the instances of some services by one persistent recursive watch. Each change costs a notification and a read of one
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
 // Failures are handled where a request completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class InstanceWatch implements Watcher, Registration {
-    private static final Logger LOG = LoggerFactory.getLogger(InstanceWatch.class);
+    private static final Log LOG = Log.of(InstanceWatch.class);
     private static final int MOST_UNDER_WAY = 64;
     private static final Backoff BACKOFF = Backoff.ofMillis(50, 3_200);
     private static final long RECONNECT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -21,7 +20,7 @@ import org.springframework.util.ClassUtils;
 
 /** Collects the beans that depend on properties, to try a change on them before Spring Cloud applies it. Thread-safe. */
 final class BoundBeans implements BeanPostProcessor {
-    private static final Logger LOG = LoggerFactory.getLogger(ImportedProperties.class);
+    private static final Log LOG = Log.of(ImportedProperties.class);
     private static final String SPRING_CLOUD = "org.springframework.cloud.context.scope.refresh.RefreshScope";
 
     private final ConfigurableApplicationContext context;

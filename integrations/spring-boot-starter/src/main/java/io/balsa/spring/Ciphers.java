@@ -1,13 +1,12 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.KeyValue;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.bootstrap.encrypt.KeyProperties;
 import org.springframework.cloud.bootstrap.encrypt.RsaProperties;
@@ -20,7 +19,7 @@ import org.springframework.util.ClassUtils;
  * before the imports are read, and does not see later changes. Thread-safe.
  */
 final class Ciphers {
-    private static final Logger LOG = LoggerFactory.getLogger(ImportedProperties.class);
+    private static final Log LOG = Log.of(ImportedProperties.class);
     private static final String PREFIX = "{cipher}";
     private static final boolean HAS_SPRING_CLOUD =
             isPresent("org.springframework.cloud.bootstrap.encrypt.TextEncryptorUtils")

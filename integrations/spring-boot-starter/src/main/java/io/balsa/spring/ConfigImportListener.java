@@ -1,7 +1,6 @@
 package io.balsa.spring;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.balsa.raft.logging.Log;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -19,7 +18,7 @@ import org.springframework.core.Ordered;
  * the same in both.
  */
 final class ConfigImportListener implements ApplicationListener<ApplicationEvent>, Ordered {
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigImportListener.class);
+    private static final Log LOG = Log.of(ConfigImportListener.class);
 
     /** After the files of the configuration are read, and before the final setup of the log, whose levels may be imported. */
     private static final int AFTER_FILES = Ordered.HIGHEST_PRECEDENCE + 15;

@@ -3,13 +3,12 @@ package io.balsa.spring;
 import io.balsa.lock.LeadershipListener;
 import io.balsa.lock.LockLease;
 import io.balsa.raft.client.RequestException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.balsa.raft.logging.Log;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** The state of one election in this application: whether this instance leads, and the work that it runs as leader. Thread-safe. */
 final class Election implements LeadershipListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+    private static final Log LOG = Log.of(Election.class);
 
     private final String name;
     private final ApplicationEventPublisher events;

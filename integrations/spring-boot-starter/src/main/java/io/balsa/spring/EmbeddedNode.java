@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
@@ -20,15 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 
 /** The node that the application's configuration describes, with its parts. Errors name the properties as the configuration does. */
 final class EmbeddedNode implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
+    private static final Log LOG = Log.of(EmbeddedNode.class);
 
     /** The names of options in messages of the node, each with the name of the property. */
     private static final Map<String, String> PROPERTIES = Map.of(

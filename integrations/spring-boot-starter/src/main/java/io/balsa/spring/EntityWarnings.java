@@ -1,11 +1,10 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import jakarta.persistence.metamodel.Metamodel;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
@@ -16,7 +15,7 @@ import org.springframework.orm.jpa.EntityManagerFactoryInfo;
  */
 record EntityWarnings(ConfigurableListableBeanFactory beans, GuardPostProcessor<LockGuard> locks)
         implements SmartInitializingSingleton {
-    private static final Logger LOG = LoggerFactory.getLogger(EntityWarnings.class);
+    private static final Log LOG = Log.of(EntityWarnings.class);
 
     @Override
     public void afterSingletonsInstantiated() {

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
@@ -14,8 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -32,7 +31,7 @@ import org.springframework.core.io.ByteArrayResource;
  * shop.yaml}, and a document may have {@code spring.config.activate}.
  */
 final class FilePerKey implements KeyLayout {
-    private static final Logger LOG = LoggerFactory.getLogger(ImportedProperties.class);
+    private static final Log LOG = Log.of(ImportedProperties.class);
     private static final String ACTIVATE = "spring.config.activate.";
     private static final Pattern FROM_INDEX = Pattern.compile("\\[\\d+].*");
 

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Annotation;
@@ -12,8 +13,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -30,7 +29,7 @@ import org.springframework.util.ClassUtils;
  */
 final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAwareAdvisingPostProcessor {
     private static final long serialVersionUID = 1L;
-    private static final Logger LOG = LoggerFactory.getLogger(GuardPostProcessor.class);
+    private static final Log LOG = Log.of(GuardPostProcessor.class);
 
     private final String annotation;
     private final transient GuardedMethods<G> methods;

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.spring.BoundBeans.Problem;
 import io.balsa.statemachine.session.KeyValueCache;
 import java.util.HashMap;
@@ -12,13 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /** The values of a cache as properties. They follow the cache, except that a change which does not bind keeps the last good value. */
 final class ImportedProperties extends EnumerablePropertySource<KeyValueCache> {
-    private static final Logger LOG = LoggerFactory.getLogger(ImportedProperties.class);
+    private static final Log LOG = Log.of(ImportedProperties.class);
 
     private final KeyLayout layout;
     private volatile Map<String, Object> properties;

@@ -1,16 +1,15 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.UnicodeText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Each key below a prefix is one property: {@code db/pool-size} is {@code db.pool-size}. */
 final class KeyPerProperty implements KeyLayout {
-    private static final Logger LOG = LoggerFactory.getLogger(ImportedProperties.class);
+    private static final Log LOG = Log.of(ImportedProperties.class);
 
     /** {@code servers/0/host} is an element of a list, {@code servers[0].host}. */
     private static final Pattern INDEX = Pattern.compile("/(\\d+)(?=/|$)");

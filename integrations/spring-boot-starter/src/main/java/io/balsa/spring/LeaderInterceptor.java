@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.lock.LockLostException;
+import io.balsa.raft.logging.Log;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -9,13 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /** Runs methods with {@link LeaderOnly} while this instance leads, and skips the other calls. Thread-safe. */
 final class LeaderInterceptor implements MethodInterceptor {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderInterceptor.class);
+    private static final Log LOG = Log.of(LeaderInterceptor.class);
 
     private final GuardedMethods<LeaderGuard> methods;
     private final Function<String, Election> elections;

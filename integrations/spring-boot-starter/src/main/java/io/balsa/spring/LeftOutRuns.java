@@ -2,17 +2,16 @@ package io.balsa.spring;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells the log of scheduled runs that are left out because the cluster does not serve them. An outage gives one warning, and not an error
  * for each run. For the parts of the starter. Thread-safe.
  */
 public final class LeftOutRuns {
-    private static final Logger LOG = LoggerFactory.getLogger(LeftOutRuns.class);
+    private static final Log LOG = Log.of(LeftOutRuns.class);
 
     /** Stands for all runs, since an outage concerns all alike. */
     private static final String ALL = "";

@@ -8,6 +8,7 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Registration;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -19,8 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
@@ -29,7 +28,7 @@ import org.springframework.util.ClassUtils;
 
 /** Holds the lock while a method with {@link BalsaLock} runs. Thread-safe. */
 final class LockInterceptor implements MethodInterceptor {
-    private static final Logger LOG = LoggerFactory.getLogger(LockInterceptor.class);
+    private static final Log LOG = Log.of(LockInterceptor.class);
 
     /** The classes that call scheduled methods. The second calls a reactive method once, and subscribes for each run. */
     private static final Set<String> SCHEDULERS = Set.of(

@@ -1,10 +1,9 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.task.support.CompositeTaskDecorator;
@@ -14,7 +13,7 @@ import org.springframework.core.task.support.CompositeTaskDecorator;
  * when they and the futures that they returned have ended, so that no other instance works at the same time. Thread-safe.
  */
 final class LockedCalls implements SmartLifecycle {
-    private static final Logger LOG = LoggerFactory.getLogger(LockedCalls.class);
+    private static final Log LOG = Log.of(LockedCalls.class);
     private static final long LONGEST_END_SECONDS = 10;
 
     private final Works works = new Works();

@@ -1,12 +1,11 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -40,7 +39,7 @@ record NodeProperties(
         @DefaultValue Transactions transactions,
         @DefaultValue Map<String, String> cap) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeProperties.class);
+    private static final Log LOG = Log.of(NodeProperties.class);
 
     /** A misspelled key in one of these would leave data unencrypted, or changes unrecorded. Elsewhere it is a warning. */
     private static final Set<String> STRICT_SECTIONS = Set.of("balsa.encryption", "balsa.audit");

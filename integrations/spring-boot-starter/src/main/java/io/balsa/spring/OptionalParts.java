@@ -8,6 +8,7 @@ import io.balsa.cap.availability.DegradationStrategy;
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.transaction.groups.LeftTransactions;
@@ -18,13 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /** The parts of an embedded node that are in optional artifacts. Each has a class of its own, which is loaded only if it is used. */
 final class OptionalParts {
-    private static final Logger LOG = LoggerFactory.getLogger(OptionalParts.class);
+    private static final Log LOG = Log.of(OptionalParts.class);
 
     /** A part that is configured, and starts after its node. */
     @FunctionalInterface

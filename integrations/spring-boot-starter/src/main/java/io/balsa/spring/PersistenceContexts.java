@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
+import io.balsa.raft.logging.Log;
 import io.balsa.spring.EntityRefresh.SeenBy;
 import java.sql.Savepoint;
 import java.util.ArrayList;
@@ -26,8 +27,6 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.exception.SQLGrammarException;
 import org.hibernate.persister.entity.EntityPersister;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.BeanUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -41,7 +40,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * changes, and cascades. So a second session reads the rows on the same connection, and {@link EntityRefresh} copies what differs.
  */
 final class PersistenceContexts {
-    private static final Logger LOG = LoggerFactory.getLogger(PersistenceContexts.class);
+    private static final Log LOG = Log.of(PersistenceContexts.class);
     private static final int BATCH_SIZE = 500;
     /** Without a limit, a loop that locks each of N entities would read N times N rows. {@link StaleWrites} covers the others. */
     private static final int MAX_RECENT = 32;

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -7,8 +8,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.Handle;
@@ -23,7 +22,7 @@ import org.springframework.util.ClassUtils;
  * object of the same class, such as the proxy from a field, is left out, because it probably calls that object.
  */
 final class SelfCalls extends ClassVisitor {
-    private static final Logger LOG = LoggerFactory.getLogger(SelfCalls.class);
+    private static final Log LOG = Log.of(SelfCalls.class);
 
     private final Class<?> type;
     private final String internalName;

@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.CallTracing;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -14,15 +15,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 
 /** Opens the session of an application by its configuration. */
 final class Sessions {
-    private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+    private static final Log LOG = Log.of(Sessions.class);
 
     private Sessions() {}
 

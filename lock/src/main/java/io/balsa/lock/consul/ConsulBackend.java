@@ -8,6 +8,7 @@ import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,14 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.kiwiproject.consul.Consul;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The locks of a Consul cluster. Each holding has a session and a key, which exists while the lock is held. */
 // Each continuation passes its failure to the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ConsulBackend implements LockBackend {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsulBackend.class);
+    private static final Log LOG = Log.of(ConsulBackend.class);
 
     /** The shortest session TTL that Consul accepts, unless its servers have another {@code session_ttl_min}. */
     static final Duration MIN_TTL = Duration.ofSeconds(10);

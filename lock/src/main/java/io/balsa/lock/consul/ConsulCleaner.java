@@ -5,13 +5,12 @@ import io.balsa.backends.consul.ConsulFailures;
 import io.balsa.backends.consul.ConsulThreads;
 import io.balsa.backends.consul.MissingPermissionException;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends unused sessions in the background. Repeats each request until it succeeds or the session has certainly expired.
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 // No caller waits for the copies of these futures, which are compared by identity.
 @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"})
 final class ConsulCleaner {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsulCleaner.class);
+    private static final Log LOG = Log.of(ConsulCleaner.class);
 
     /** Consul ends a session after at most two TTLs. */
     private static final int TTLS_UNTIL_END = 2;

@@ -12,6 +12,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyChanges;
@@ -42,8 +43,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One instance of a group. After each event it compares the group's keys with its own partitions, and sends the one transaction that is due.
@@ -54,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * <p>Its monitor guards all state. Nothing blocks under it, and no code of the application runs there.
  */
 public final class Instance {
-    private static final Logger LOG = LoggerFactory.getLogger(Instance.class);
+    private static final Log LOG = Log.of(Instance.class);
     private static final Backoff BACKOFF = Backoff.ofMillis(100, 5_000);
 
     /** Partitions per transaction. A claim takes two of its 1,000 actions. */

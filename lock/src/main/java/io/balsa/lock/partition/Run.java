@@ -3,17 +3,16 @@ package io.balsa.lock.partition;
 import io.balsa.lock.PartitionLostException;
 import io.balsa.lock.PartitionWorker;
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls the application for one ownership: starts it, retries it, and stops it within the timeout. Guarded by the instance's monitor. */
 final class Run {
-    private static final Logger LOG = LoggerFactory.getLogger(Run.class);
+    private static final Log LOG = Log.of(Run.class);
     private static final Backoff BACKOFF = Backoff.ofMillis(100, 30_000);
     private static final long RERUN_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -6,6 +6,7 @@ import io.balsa.backends.redis.RedisFailure;
 import io.balsa.backends.redis.RedisRequests;
 import io.balsa.backends.redis.RedisServers;
 import io.balsa.lock.backend.Holding;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -13,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The locks of one server. Remembers the owners of unanswered requests until these requests can no longer take effect.
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 // Each continuation passes its failure to the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class LockServer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LockServer.class);
+    private static final Log LOG = Log.of(LockServer.class);
 
     /**
      * The server gets a TTL that is longer by this, because it counts whole milliseconds from a clock that it has read earlier.

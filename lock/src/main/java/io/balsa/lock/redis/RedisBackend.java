@@ -8,6 +8,7 @@ import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -17,8 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The locks of one Redis server, or of a quorum of servers. Decides the results of requests, and repeats requests where that is
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
 // Each continuation passes its failure to the future that it completes, or no caller waits for it.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RedisBackend implements LockBackend, WaitQueues.Attempts, Servers.User {
-    private static final Logger LOG = LoggerFactory.getLogger(RedisBackend.class);
+    private static final Log LOG = Log.of(RedisBackend.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int OWNER_BYTES = 16;
     private static final int MAX_KEY = 1_024;

@@ -2,14 +2,13 @@ package io.balsa.lock.zookeeper;
 
 import io.balsa.backends.zookeeper.Failures;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A session of ZooKeeper, as long as it is certainly alive. It is over when its end is known, or when the servers have not
@@ -26,7 +25,7 @@ final class LockSession {
         void sessionEnded(String reason);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(LockSession.class);
+    private static final Log LOG = Log.of(LockSession.class);
     private static final int CONFIRMATIONS = 8;
     private static final long UNCONNECTED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /**

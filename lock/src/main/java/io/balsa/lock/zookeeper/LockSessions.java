@@ -2,6 +2,7 @@ package io.balsa.lock.zookeeper;
 
 import io.balsa.backends.zookeeper.Ensemble;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
@@ -12,12 +13,10 @@ import org.apache.curator.framework.listen.Listenable;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 import org.apache.zookeeper.ZooKeeper;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The sessions of a Curator client. Curator opens a new session when one has expired. Thread-safe. */
 final class LockSessions implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LockSessions.class);
+    private static final Log LOG = Log.of(LockSessions.class);
 
     private final CuratorFramework client;
     private final ZooKeeperLockOptions options;

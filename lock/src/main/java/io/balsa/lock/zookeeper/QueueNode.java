@@ -5,6 +5,7 @@ import io.balsa.backends.zookeeper.Failures;
 import io.balsa.backends.zookeeper.Requests;
 import io.balsa.backends.zookeeper.Requests.Node;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.zookeeper.KeeperException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node in the queue of a lock, in one session. It is created once, and its deletion is repeated until it is certain.
@@ -37,7 +36,7 @@ final class QueueNode {
      */
     record Created(String name, String path, long token, long sentNanos, CompletableFuture<List<String>> listed) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(QueueNode.class);
+    private static final Log LOG = Log.of(QueueNode.class);
 
     private final SessionRequests requests;
     private final Timer timer;

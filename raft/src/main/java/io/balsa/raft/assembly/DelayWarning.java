@@ -1,14 +1,13 @@
 package io.balsa.raft.assembly;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns of delays that make a node slow, at most once a minute. Called by one thread. */
 final class DelayWarning implements LongConsumer {
-    private static final Logger LOG = LoggerFactory.getLogger(DelayWarning.class);
+    private static final Log LOG = Log.of(DelayWarning.class);
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;

@@ -3,6 +3,7 @@ package io.balsa.raft.assembly;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.storage.DataDirectory;
 import java.util.concurrent.Executors;
@@ -11,8 +12,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adds a mark to the data directory of a running node once a minute if its log has grown, and announces the mark to the
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * running.
  */
 public final class DirectoryMarks implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryMarks.class);
+    private static final Log LOG = Log.of(DirectoryMarks.class);
     private static final long PERIOD_SECONDS = 60;
     private static final long LONGEST_WRITE_SECONDS = 5;
 

@@ -6,6 +6,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.Tls;
@@ -21,8 +22,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates a node with a log and a port of its own: data directory, connections, Raft. Closes the parts in the reverse
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Applications use {@code io.balsa.raft.RaftGroup}.
  */
 public final class NodeParts implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
+    private static final Log LOG = Log.of(NodeParts.class);
 
     /** Ten times what a slow disk that turns needs. */
     private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

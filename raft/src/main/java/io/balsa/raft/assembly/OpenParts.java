@@ -1,15 +1,14 @@
 package io.balsa.raft.assembly;
 
+import io.balsa.raft.logging.Log;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The open parts of an object, such as a node. {@link #close} closes each of them once, in the reverse order. */
 public final class OpenParts implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenParts.class);
+    private static final Log LOG = Log.of(OpenParts.class);
 
     private final String owner;
     private final Deque<Part> parts = new ArrayDeque<>();

@@ -1,6 +1,7 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.TaskLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -9,8 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects the tasks of one turn of a network thread, and passes them to another executor as one task. To wake a thread costs more than most
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * begin in their order. For each rejection by the other executor, one of them is logged and dropped. Thread-safe.
  */
 public final class BatchingExecutor implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(BatchingExecutor.class);
+    private static final Log LOG = Log.of(BatchingExecutor.class);
     private static final FullHeap.Message TASK_FAILED = new FullHeap.Message(LOG, "a task for {} has failed");
     private static final FullHeap.Message TASK_DROPPED =
             new FullHeap.Message(LOG, "a task is dropped, since {} rejected it");

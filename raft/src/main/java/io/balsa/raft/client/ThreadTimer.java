@@ -1,13 +1,12 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Timer} for very many timeouts, nearly all of which are cancelled before they are due. It has a thread of its own,
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * when it no longer is, so tasks must tolerate that.
  */
 public final class ThreadTimer implements Timer {
-    private static final Logger LOG = LoggerFactory.getLogger(ThreadTimer.class);
+    private static final Log LOG = Log.of(ThreadTimer.class);
     private static final FullHeap.Message TASK_FAILED = new FullHeap.Message(LOG, "a task of {} failed");
     /** A tick is 2^20 ns, about a millisecond. */
     private static final int TICK_SHIFT = 20;

@@ -1,7 +1,7 @@
 package io.balsa.raft.heap;
 
+import io.balsa.raft.logging.Log;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
 
 /**
  * Lets a thread outlast a full heap. An application may fill its heap for a moment and then recover. Meanwhile even a log message fails, so a
@@ -97,7 +97,7 @@ public final class FullHeap {
      *
      * @param format has one placeholder
      */
-    public record Message(Logger logger, String format) {
+    public record Message(Log logger, String format) {
         /** Never throws. */
         public void log(Object argument, Throwable failure) {
             outlast(failure);

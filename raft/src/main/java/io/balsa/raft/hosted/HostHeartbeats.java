@@ -1,6 +1,7 @@
 package io.balsa.raft.hosted;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.threads.Signal;
@@ -22,8 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends one heartbeat to each host in place of those of all idle groups. An idle replica makes a <em>claim</em>, a hash of its group, term and
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * receiver has confirmed their sum. Thread-safe.
  */
 public final class HostHeartbeats implements Task, MemberMessages.Receiver {
-    private static final Logger LOG = LoggerFactory.getLogger(HostHeartbeats.class);
+    private static final Log LOG = Log.of(HostHeartbeats.class);
     private static final String TOPIC = "host-heartbeat";
     private static final int HEADER_BYTES = 2 * Long.BYTES;
 

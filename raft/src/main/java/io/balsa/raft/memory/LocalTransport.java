@@ -2,6 +2,7 @@ package io.balsa.raft.memory;
 
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Transport;
 import java.util.Map;
 import java.util.Objects;
@@ -9,15 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes messages to other nodes of the same JVM as objects, without encoding them. The sender's thread puts each message
  * directly into the receiver's queue, which limits how many can wait. Thread-safe.
  */
 public final class LocalTransport implements Transport {
-    private static final Logger LOG = LoggerFactory.getLogger(LocalTransport.class);
+    private static final Log LOG = Log.of(LocalTransport.class);
 
     private final LocalNetwork network;
     private final NodeId self;

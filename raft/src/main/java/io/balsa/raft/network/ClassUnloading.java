@@ -1,19 +1,18 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.runtime.ObjectMethods;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the JVM unload the classes of an application that is redeployed, together with its Balsa and its Netty. This requires that no
  * object of the JVM itself refers to one of these classes.
  */
 final class ClassUnloading {
-    private static final Logger LOG = LoggerFactory.getLogger(ClassUnloading.class);
+    private static final Log LOG = Log.of(ClassUnloading.class);
 
     /** A system property that Netty reads once. */
     private static final String FLIGHT_RECORDER = "io.netty.jfr.enabled";

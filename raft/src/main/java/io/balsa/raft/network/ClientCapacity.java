@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
@@ -7,8 +8,6 @@ import io.netty.channel.Channel;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What the clients of all ports of one server use together: connections, and memory for requests and responses. Thread-safe. */
 public final class ClientCapacity {
@@ -22,7 +21,7 @@ public final class ClientCapacity {
     static final int REQUEST_BYTES = 512;
 
     private static final int ARRAY_HEADER_BYTES = 16;
-    private static final Logger LOG = LoggerFactory.getLogger(ClientCapacity.class);
+    private static final Log LOG = Log.of(ClientCapacity.class);
 
     private final TieredShare requests;
     private final TieredShare responses;

@@ -2,6 +2,7 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,8 +17,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The one cluster that all connections of a client use. Thread-safe.
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * of its addresses, until no server of it answers.
  */
 public final class ClientCluster {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientCluster.class);
+    private static final Log LOG = Log.of(ClientCluster.class);
 
     /** The log of a founded cluster never grows as far as this. That of a cluster that replaces another one begins beyond it. */
     private static final long FIRST_OF_SUCCESSORS = 1_000_000_000_000L;

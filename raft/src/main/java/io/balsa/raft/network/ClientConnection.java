@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.TieredShare.Tier;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -26,8 +27,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves one client. This is where the requests of clients enter the server, each in a frame that {@link FrameDecoder} has cut out of the
@@ -52,7 +51,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /** Rejections are not charged, so only this many wait for the end of a read. */
     private static final int MAX_QUEUED_REJECTIONS = 16;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+    private static final Log LOG = Log.of(ClientConnection.class);
     private static final ClientResponseFrame KEEP_ALIVE = ClientResponseFrame.newBuilder()
             .setKeepAlive(ClientResponseFrame.KeepAlive.getDefaultInstance())
             .build();

@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.GroupNames;
@@ -17,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves clients of groups at the port for the other servers, so that a member needs only one address. Followers use it to forward
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class GroupClients {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupClients.class);
+    private static final Log LOG = Log.of(GroupClients.class);
 
     /** In place of a group's name, asks for a connection that selects the group of each request. */
     static final String ALL_GROUPS = "*";

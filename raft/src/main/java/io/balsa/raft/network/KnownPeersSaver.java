@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.KnownPeers;
@@ -8,8 +9,6 @@ import java.io.IOException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves what is known about the data directories and command formats of the peers, every 20 seconds. It has its own thread, since a busy
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 // Each task handles its own errors.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class KnownPeersSaver {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownPeersSaver.class);
+    private static final Log LOG = Log.of(KnownPeersSaver.class);
     private static final long PERIOD_MILLIS = 20_000;
     private static final long LONGEST_WRITE_SECONDS = 5;
 

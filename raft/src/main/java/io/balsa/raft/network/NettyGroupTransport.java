@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.Obstacle;
 import io.balsa.raft.port.Refusal;
@@ -16,12 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The transport of one group, which shares the connections of {@link NettyGroupTransports} with other groups. Thread-safe. */
 final class NettyGroupTransport implements Transport, Identification {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyGroupTransport.class);
+    private static final Log LOG = Log.of(NettyGroupTransport.class);
 
     private final String name;
     private final NettyGroupTransports all;

@@ -7,6 +7,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.GroupNames;
 import io.balsa.raft.port.GroupTransports;
 import io.balsa.raft.port.MemberCommands;
@@ -24,8 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries the messages of many groups between servers over TCP. All groups of a process share its port, its connections, its node id
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * others. Thread-safe.
  */
 public class NettyGroupTransports implements GroupTransports, PeerDirectory {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyGroupTransports.class);
+    private static final Log LOG = Log.of(NettyGroupTransports.class);
 
     /** The name of the group of a process that has only one. */
     static final String ONLY_GROUP = "";

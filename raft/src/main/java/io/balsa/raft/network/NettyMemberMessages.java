@@ -2,6 +2,7 @@ package io.balsa.raft.network;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.proto.PeerFrame;
 import io.netty.channel.Channel;
@@ -13,8 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends member messages on the connections that carry Raft's messages. It writes at most {@link #MAX_BYTES} at a time, or a single message,
@@ -25,7 +24,7 @@ final class NettyMemberMessages implements MemberMessages {
     private static final long MAX_WAITING_BYTES =
             Math.min(64L << 20, Math.max(8L << 20, Runtime.getRuntime().maxMemory() / 32));
 
-    private static final Logger LOG = LoggerFactory.getLogger(NettyMemberMessages.class);
+    private static final Log LOG = Log.of(NettyMemberMessages.class);
 
     private final NodeId self;
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();

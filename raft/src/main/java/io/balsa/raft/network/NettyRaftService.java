@@ -2,6 +2,7 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
@@ -13,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends a client's requests to one server, over TCP. It connects when there is a request, and sends each request
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>It accepts any number of requests. {@code RaftClient}, which sends them, limits their number and bytes. Thread-safe.
  */
 public final class NettyRaftService implements RaftConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyRaftService.class);
+    private static final Log LOG = Log.of(NettyRaftService.class);
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final HostAndPort address;

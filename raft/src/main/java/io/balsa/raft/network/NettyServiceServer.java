@@ -2,13 +2,12 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.RaftService;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Objects;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The port for clients: it accepts their connections and passes their requests to a {@link RaftService} of this process. See {@link
@@ -18,7 +17,7 @@ public final class NettyServiceServer implements AutoCloseable {
     /** Connections whose handshake is in flight. Further ones wait in the kernel. */
     static final int MAX_HANDSHAKES = 256;
 
-    private static final Logger LOG = LoggerFactory.getLogger(NettyServiceServer.class);
+    private static final Log LOG = Log.of(NettyServiceServer.class);
 
     private final ServiceLimits limits;
     private final Tls tls;

@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.LogBinding;
 import io.balsa.raft.port.NettyVersions;
@@ -26,15 +27,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The threads of the network: event loops, and a few threads that resolve host names, since the JDK blocks meanwhile. Any number of
  * transports, servers and connections of one JVM may share them. The creator closes them after all of these. Thread-safe.
  */
 public final class NetworkThreads implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NetworkThreads.class);
+    private static final Log LOG = Log.of(NetworkThreads.class);
 
     private static final int MAX_RESOLVERS = 4;
     private static final int MAX_WAITING_LOOKUPS = 4096;

@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.proto.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -7,8 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The last handler of a connection that this server opened to a peer. It sends keep-alives and notices when the connection breaks. The
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OutboundPeer extends SimpleChannelInboundHandler<ByteBuf> {
-    private static final Logger LOG = LoggerFactory.getLogger(OutboundPeer.class);
+    private static final Log LOG = Log.of(OutboundPeer.class);
 
     /** With several keep-alives in each timeout, the connection survives if a pause of one server delays some of them. */
     private static final int KEEP_ALIVES_PER_TIMEOUT = 4;

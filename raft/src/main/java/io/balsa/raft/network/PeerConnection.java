@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.Obstacle;
 import io.balsa.raft.proto.HelloReply;
@@ -20,8 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connection that this server opens to one peer, and sends all its messages on. It connects again whenever it breaks, and tries
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
+    private static final Log LOG = Log.of(PeerConnection.class);
 
     private final PeerConnections all;
     private final NodeId peer;

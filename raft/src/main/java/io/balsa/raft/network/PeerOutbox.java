@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -12,8 +13,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The messages of all groups that wait to be sent to one peer, in bounded queues. Without a connection they are dropped, since Raft
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PeerOutbox {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerOutbox.class);
+    private static final Log LOG = Log.of(PeerOutbox.class);
     /** From this many waiting bytes on, messages are sent without waiting for {@link #flush}. */
     private static final int FLUSH_BYTES = 64 << 10;
 

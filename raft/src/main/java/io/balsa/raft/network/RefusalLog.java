@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -7,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
 
 /**
  * Logs why connections are refused or closed. A refused peer connects again and again, and must not fill the log. So each reason is
@@ -23,17 +23,17 @@ final class RefusalLog {
     /** Texts that differ only in numbers, such as the size of a frame, count as the same reason. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]+");
 
-    private final Logger logger;
+    private final Log logger;
     private final LongSupplier nanoTime;
     private final Map<String, Set<String>> reasons = new HashMap<>();
     private int count;
     private long beganNanos;
 
-    RefusalLog(Logger logger) {
+    RefusalLog(Log logger) {
         this(logger, System::nanoTime);
     }
 
-    RefusalLog(Logger logger, LongSupplier nanoTime) {
+    RefusalLog(Log logger, LongSupplier nanoTime) {
         this.logger = logger;
         this.nanoTime = nanoTime;
         this.beganNanos = nanoTime.getAsLong();

@@ -1,9 +1,9 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.proto.ClientResponseFrame;
-import org.slf4j.LoggerFactory;
 
 /** Encodes a server's responses, and makes those that stand in for one that is missing or too large. */
 final class ResponseFrames {
@@ -30,7 +30,7 @@ final class ResponseFrames {
 
     /** Logs a defect of the service, and returns the response to its request. */
     static ClientResponse failed(ClientRequest request, Throwable failure) {
-        LoggerFactory.getLogger(ClientConnection.class).error("a request failed without a response", failure);
+        Log.of(ClientConnection.class).error("a request failed without a response", failure);
         return lost(request, "the server failed while it processed the request");
     }
 

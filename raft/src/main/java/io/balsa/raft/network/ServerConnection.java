@@ -1,6 +1,7 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.proto.ClientRequestFrame;
 import io.balsa.raft.proto.ClientResponseFrame;
@@ -17,8 +18,6 @@ import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One TCP connection of a client to a server: the handshake, then frames in both directions. {@link ServerLink} decides what is sent, and
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ServerConnection implements LinkConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+    private static final Log LOG = Log.of(ServerConnection.class);
     /** For this time after a refusal of the credentials, requests are denied at once. To check a password costs the server some effort. */
     private static final long DENIED_MILLIS = 1_000;
 

@@ -3,6 +3,7 @@ package io.balsa.raft.network;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Credentials;
 import io.balsa.raft.proto.Hello;
@@ -14,12 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives a {@link ServerLink} its event loop and its TCP connections, and holds what those share. */
 final class ServerDialer implements LinkConnection.Factory, LinkLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+    private static final Log LOG = Log.of(ServerConnection.class);
     private static final FullHeap.Message CONNECTION_FAILED =
             new FullHeap.Message(LOG, "the connection to {} has failed in this process, and is replaced");
 

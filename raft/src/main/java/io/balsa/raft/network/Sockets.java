@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.logging.Log;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -19,8 +20,6 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses how event loops wait for the network. A node uses epoll where the application has Netty's library for it, {@code
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * the JDK's, which starts sooner.
  */
 final class Sockets {
-    private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
+    private static final Log LOG = Log.of(Sockets.class);
 
     /** Before the reason in an error of the library: the function that failed, and the number of the error. */
     private static final Pattern FUNCTION = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");

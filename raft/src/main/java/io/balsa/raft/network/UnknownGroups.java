@@ -2,13 +2,12 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts messages for groups that have not started on this server, and logs some of them. Thread-safe. */
 final class UnknownGroups {
-    private static final Logger LOG = LoggerFactory.getLogger(UnknownGroups.class);
+    private static final Log LOG = Log.of(UnknownGroups.class);
 
     private final NodeId self;
     private final AtomicLong dropped = new AtomicLong();

@@ -1,14 +1,13 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.logging.Log;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tells listeners how long something took. Listeners may be added by any thread. */
 final class DurationListeners {
-    private static final Logger LOG = LoggerFactory.getLogger(DurationListeners.class);
+    private static final Log LOG = Log.of(DurationListeners.class);
 
     private final String what;
     private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();

@@ -1,21 +1,20 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Identification;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a server without data wait until all founders of its group have accepted it. Each founder stores which directories it has accepted.
  * So only one set of directories can ever found the group: servers that were wiped are refused and wait for ever. Thread-safe.
  */
 final class Founding {
-    private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
+    private static final Log LOG = Log.of(Founding.class);
 
     /** When the wait is logged first. Servers that start together have met before. */
     private static final long FIRST_WORD_NANOS = TimeUnit.SECONDS.toNanos(3);

@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -10,12 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Transfers the leadership of a node that is about to close, so that the others need not wait for an election timeout. */
 final class Handover {
-    private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+    private static final Log LOG = Log.of(Handover.class);
 
     private Handover() {}
 

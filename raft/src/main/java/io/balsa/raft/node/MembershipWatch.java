@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.MemberCommands;
@@ -15,8 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a server may take part in its group, and logs once why it may not. Thread-safe.
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * lose acknowledged commands. A removed server needs no such rule, since it counts for no majority.
  */
 final class MembershipWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
+    private static final Log LOG = Log.of(MembershipWatch.class);
 
     /** How often {@link #look} is called while the group waits to be founded. */
     static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,17 +1,16 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Whether a node is new, running or stopped, and why it stopped. Tells the application when the node ends. Thread-safe. */
 final class NodeLife {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
+    private static final Log LOG = Log.of(NodeLife.class);
 
     private enum Stage {
         NEW,

@@ -1,12 +1,12 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Responses;
 import java.util.Collections;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commands that pass through the node as one request, and get consecutive log entries. They are answered in their order, as they are
@@ -98,7 +98,7 @@ final class ProposalRun extends Proposal {
             responses.take(first, some);
         } catch (RuntimeException failure) {
             // As with a future, a defect of the receiver must not halt the node.
-            LoggerFactory.getLogger(ProposalRun.class).error("the receiver of responses has failed", failure);
+            Log.of(ProposalRun.class).error("the receiver of responses has failed", failure);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -40,8 +41,6 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One server of a Raft group, to be embedded in an application. It replicates commands to the application's {@link StateMachine} and
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * {@link #read} and {@link #halted} are completed on the executor of the builder, which also calls role listeners.
  */
 public final class RaftNode implements RaftService, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+    private static final Log LOG = Log.of(RaftNode.class);
     private static final long JOIN_MILLIS = 5_000;
 
     /** Longer, since the application closes the resources of its state once the node is closed. */

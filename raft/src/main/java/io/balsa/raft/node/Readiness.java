@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.Exclusion;
@@ -14,12 +15,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Waits until a node can serve a strong read. See {@link RaftNode#awaitReady}. Thread-safe. */
 final class Readiness {
-    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+    private static final Log LOG = Log.of(Readiness.class);
 
     /** How often a waiting thread checks whether the node has ended, or tries again. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
@@ -11,12 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Restores the state machine from snapshot and log when a server starts, wherever the last run was interrupted. */
 final class Recovery {
-    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+    private static final Log LOG = Log.of(Recovery.class);
 
     private static final String WAY_OUT =
             "; nothing on this disk can replace it. If the data came from a backup or a copy, restore that again. If most other"

@@ -2,18 +2,17 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.logging.Log;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tells a listener of role changes, in order, and logs new leaders. It runs on the application's executor, so a slow listener delays no node. */
 final class RoleAnnouncer {
-    private static final Logger LOG = LoggerFactory.getLogger(RoleAnnouncer.class);
+    private static final Log LOG = Log.of(RoleAnnouncer.class);
     private static final int MAX_WAITING = 64;
 
     private final NodeId self;

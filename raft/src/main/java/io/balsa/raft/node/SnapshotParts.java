@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -17,8 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers clients that save a snapshot as a backup, one part after the other. If the latest snapshot lacks entries that were committed
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * without a request for it. Runs in the turns of {@link SnapshotTransfer}, within the same limit of bytes a second.
  */
 final class SnapshotParts {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotParts.class);
+    private static final Log LOG = Log.of(SnapshotParts.class);
 
     /** Each open snapshot may be one that the node would delete otherwise. */
     static final int MAX_OPEN = 4;

@@ -12,8 +12,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.balsa.raft.logging.Log;
 
 /**
  * Stores the parts of a leader's snapshot, answers which part comes next, and verifies the whole snapshot at the end. A complete snapshot
@@ -26,7 +25,7 @@ final class SnapshotReceiver implements AutoCloseable {
     /** The same after it has rejected that of another member. The fault is then probably its own, and no further leader should hand over. */
     static final long REJECTED_AGAIN = REJECTED - 1;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+    private static final Log LOG = Log.of(SnapshotReceiver.class);
 
     private final SnapshotStorage storage;
     private final Signal wakeup;

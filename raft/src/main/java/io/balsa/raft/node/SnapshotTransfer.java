@@ -6,6 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.SnapshotStorage;
@@ -29,8 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends snapshots to followers that need entries which the log no longer has, and receives the snapshots of a leader. It runs on its own
@@ -49,7 +48,7 @@ final class SnapshotTransfer implements Task {
 
     private record Answered(Message.InstallSnapshotResponse response) implements Work {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
+    private static final Log LOG = Log.of(SnapshotTransfer.class);
     private static final int MAX_WORK_PER_TURN = 16;
     /** How many parts and answers wait at most. Further ones are dropped, as if the network had lost them. */
     private static final int MAX_WAITING = 64;

@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
@@ -16,8 +17,6 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the snapshots that the applier has cut. Only when a snapshot is durable may the log delete the entries before it. If the disk
@@ -32,7 +31,7 @@ final class SnapshotWriter implements Task {
      */
     record Cut(StateMachine.Snapshot state, SnapshotMetadata metadata, boolean isEarly, boolean isRetry) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
+    private static final Log LOG = Log.of(SnapshotWriter.class);
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SnapshotStorage storage;

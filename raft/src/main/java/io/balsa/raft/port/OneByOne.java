@@ -1,10 +1,10 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.logging.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
-import org.slf4j.LoggerFactory;
 
 /** Submits the commands of a run separately. */
 final class OneByOne {
@@ -33,7 +33,7 @@ final class OneByOne {
     }
 
     private static ClientResponse failed(Throwable failure) {
-        LoggerFactory.getLogger(RaftService.class).error("a request failed without a response", failure);
+        Log.of(RaftService.class).error("a request failed without a response", failure);
         return new ClientResponse.Unknown("the server failed while it processed the request");
     }
 }

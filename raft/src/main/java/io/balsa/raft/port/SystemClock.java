@@ -1,13 +1,12 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.logging.Log;
 import java.io.File;
 import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The machine's monotonic clock, {@link System#nanoTime}, which also knows for how long the machine was suspended. All that
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 // The only class that may look at the wall clock: WallClockTest.
 public final class SystemClock implements Clock {
-    private static final Logger LOG = LoggerFactory.getLogger(SystemClock.class);
+    private static final Log LOG = Log.of(SystemClock.class);
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The wall clock of some systems goes on in steps of up to 16 ms. No machine falls asleep and wakes up in less than this. */

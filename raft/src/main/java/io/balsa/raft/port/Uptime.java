@@ -1,12 +1,11 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.logging.Log;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * How long ago the machine started, the time for which it was suspended included, as Linux tells it in {@code /proc/uptime}:
@@ -16,7 +15,7 @@ final class Uptime {
     /** What is cut off is less than this. */
     static final long GRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Uptime.class);
+    private static final Log LOG = Log.of(Uptime.class);
     private static final int MOST_DIGITS = 16;
     private static final int DECIMALS = 2;
 

@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SnapshotStorage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,15 +13,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives a checkpoint directly into the files that will be the store. Each file is checksummed and synced as it arrives, and received again
  * if it is corrupt. After a cut or a restart, the transfer continues behind the bytes that are there.
  */
 final class CheckpointReceiving implements SnapshotStorage.Receiving {
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointReceiving.class);
+    private static final Log LOG = Log.of(CheckpointReceiving.class);
 
     /** The leader gets no response during a sync, and ends a transfer that is silent for too long. */
     private static final long MAX_UNSYNCED_BYTES = 8 << 20;

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,8 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes past the kernel's cache. The node keeps recent entries in its own memory, and for large batches the copy to the
@@ -25,7 +24,7 @@ final class DirectWrites {
     /** A multiple of the block size of disks and file systems. */
     static final int BLOCK_BYTES = 4096;
 
-    private static final Logger LOG = LoggerFactory.getLogger(DirectWrites.class);
+    private static final Log LOG = Log.of(DirectWrites.class);
     private static final String PROBE = "direct-writes.tmp";
     private static final Optional<OpenOption> OPTION = option();
 

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.SnapshotStorage;
@@ -13,12 +14,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Receives a snapshot from another server into a file. After a restart, it continues behind the last complete block. */
 final class FileSnapshotReceiving implements SnapshotStorage.Receiving {
-    private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotReceiving.class);
+    private static final Log LOG = Log.of(FileSnapshotReceiving.class);
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final FileSnapshotStorage storage;

@@ -3,6 +3,7 @@ package io.balsa.raft.storage;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.SnapshotStorage;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps each snapshot in a file of {@link SnapshotFormat}, and the received part of the next one.
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * rename makes it valid. Only one block at a time is held in memory. A damaged file is renamed, never deleted.
  */
 public final class FileSnapshotStorage implements SnapshotStorage {
-    private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStorage.class);
+    private static final Log LOG = Log.of(FileSnapshotStorage.class);
 
     private final Path directory;
     private final Syncer syncer;

@@ -2,20 +2,19 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Knows which keys the files of an open data directory need, and logs it when a key is no longer needed. {@code node.properties} has them,
  * so that a start without one of them is refused before anything is read. Thread-safe.
  */
 final class KeyRegister {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyRegister.class);
+    private static final Log LOG = Log.of(KeyRegister.class);
 
     private final Path directory;
     private final DirectoryIdentity identity;

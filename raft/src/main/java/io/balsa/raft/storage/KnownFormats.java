@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,15 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Remembers, also across restarts, the newest command format that each peer knows. So after a restart, a leader can accept
  * commands of that format while a peer is down. Thread-safe.
  */
 public final class KnownFormats {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownFormats.class);
+    private static final Log LOG = Log.of(KnownFormats.class);
     private static final String HEADER = "balsa-known-formats 1";
 
     private final Optional<Path> file;

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
@@ -11,15 +12,13 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the members of a group in a small text file beside the data directory, so that they outlast it. The file exists only while the list
  * with which the node is started lacks a member. A complete list says as much.
  */
 public final class KnownMembersFile implements KnownMembers {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownMembersFile.class);
+    private static final Log LOG = Log.of(KnownMembersFile.class);
     private static final String FORMAT = "balsa-members 1 of cluster ";
 
     private final Path directory;

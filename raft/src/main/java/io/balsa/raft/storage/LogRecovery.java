@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a log that was not closed properly, and rebuilds its index.
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * from the last to the first <li>cut the mark's segment at the mark <li>move the mark</ol>
  */
 final class LogRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Log LOG = Log.of(LogRecovery.class);
 
     private final Path directory;
     private final DurableMark mark;

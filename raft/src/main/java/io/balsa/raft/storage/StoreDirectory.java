@@ -14,8 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.balsa.raft.logging.Log;
 
 /**
  * The directories of a state on disk, and the renames between them. Thread-safe.
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * </table>
  */
 public final class StoreDirectory {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+    private static final Log LOG = Log.of(StoreDirectory.class);
     private static final String CHECKPOINT = "checkpoint-";
     private static final String INCOMING = "incoming-";
     private static final String RECEIVED = "received-";

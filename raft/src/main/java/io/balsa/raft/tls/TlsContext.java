@@ -1,5 +1,6 @@
 package io.balsa.raft.tls;
 
+import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +17,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the TLS engine of each connection, from files that may change meanwhile. A new connection looks for changes if the last look is
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * certificates with which they began. Thread-safe.
  */
 public final class TlsContext {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
+    private static final Log LOG = Log.of(TlsContext.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WARN_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};

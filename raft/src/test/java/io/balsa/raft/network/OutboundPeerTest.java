@@ -6,6 +6,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.proto.PeerFrame;
 import io.balsa.raft.storage.KnownPeers;
 import io.netty.buffer.ByteBuf;
@@ -13,7 +14,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class OutboundPeerTest {
     private static final NodeId SELF = NodeId.of("a");
@@ -31,7 +31,7 @@ class OutboundPeerTest {
             threads,
             new GroupTable(SELF),
             Tls.NONE,
-            new RefusalLog(LoggerFactory.getLogger(OutboundPeerTest.class)));
+            new RefusalLog(Log.of(OutboundPeerTest.class)));
 
     /** Otherwise a connection that is in full use for longer than the idle timeout would be closed as silent. */
     @Test

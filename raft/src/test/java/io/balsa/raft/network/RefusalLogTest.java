@@ -2,18 +2,18 @@ package io.balsa.raft.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.logging.Log;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class RefusalLogTest {
     @AutoClose
     private final CapturedWarnings warnings = new CapturedWarnings();
 
     private final AtomicLong nanos = new AtomicLong();
-    private final RefusalLog refusals = new RefusalLog(LoggerFactory.getLogger(RefusalLogTest.class), nanos::get);
+    private final RefusalLog refusals = new RefusalLog(Log.of(RefusalLogTest.class), nanos::get);
 
     @Test
     void eachReasonIsLoggedOnceAnHour() {

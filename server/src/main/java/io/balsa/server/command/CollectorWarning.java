@@ -2,13 +2,12 @@ package io.balsa.server.command;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
+import io.balsa.raft.logging.Log;
 import java.lang.management.ManagementFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns if Java has chosen the Serial collector by itself, as it does on small machines unless the launcher starts it. */
 final class CollectorWarning {
-    private static final Logger LOG = LoggerFactory.getLogger(CollectorWarning.class);
+    private static final Log LOG = Log.of(CollectorWarning.class);
 
     /** The name of the Serial collector's young generation in HotSpot. */
     private static final String SERIAL = "Copy";

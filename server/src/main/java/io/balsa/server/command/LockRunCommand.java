@@ -5,6 +5,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.server.ExitCode;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionExpiredException;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "Exits with the command's exit code, or with one of Balsa's own (80 and above)."
         })
 final class LockRunCommand extends ClusterCommand {
-    private static final Logger LOG = LoggerFactory.getLogger(LockRunCommand.class);
+    private static final Log LOG = Log.of(LockRunCommand.class);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Lock name.")
     private String name;

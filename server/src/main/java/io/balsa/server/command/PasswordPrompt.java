@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.io.BufferedReader;
@@ -12,12 +13,10 @@ import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Asks for a password at the terminal, which does not show it. The input and output of the command may be files or pipes. */
 final class PasswordPrompt {
-    private static final Logger LOG = LoggerFactory.getLogger(PasswordPrompt.class);
+    private static final Log LOG = Log.of(PasswordPrompt.class);
     /** The terminal of this process, whatever its input and output are. */
     private static final File TERMINAL = new File("/dev/tty");
 

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import ch.qos.logback.classic.Level;
 import io.balsa.cap.CapStart;
 import io.balsa.discovery.health.HealthChecker;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.server.CommandFailure;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
                     + " node keeps running without affecting the cluster, so that `balsa status` can report it."
         })
 public final class ServeCommand implements Callable<Integer> {
-    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
+    private static final Log LOG = Log.of(ServeCommand.class);
     private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
     /** The levels of the log. */

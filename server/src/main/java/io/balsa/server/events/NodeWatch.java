@@ -1,6 +1,7 @@
 package io.balsa.server.events;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.io.File;
@@ -9,12 +10,10 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks at a running node each second, on a thread of its own, and logs the events that concern its operator. */
 public final class NodeWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
+    private static final Log LOG = Log.of(NodeWatch.class);
 
     private final CoordinationNode node;
     private final File directory;

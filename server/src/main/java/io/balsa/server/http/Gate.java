@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.StateFullException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.raft.port.Credentials;
@@ -22,15 +23,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the users of the cluster in, and says in an answer why a request has failed. While the cluster has no users, it lets everybody in.
  * Thread-safe.
  */
 final class Gate implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
+    private static final Log LOG = Log.of(Gate.class);
 
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";

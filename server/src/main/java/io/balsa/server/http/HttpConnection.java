@@ -1,5 +1,6 @@
 package io.balsa.server.http;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientIdentity;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -30,8 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers the requests of one connection, one after the other. No answer allows a page of another site to use it: there are no CORS headers,
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
 // The deadline closes a connection whose write or close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+    private static final Log LOG = Log.of(HttpConnection.class);
     private static final int MAX_LINE_BYTES = 4 << 10;
     private static final int MAX_HEADER_BYTES = 8 << 10;
 

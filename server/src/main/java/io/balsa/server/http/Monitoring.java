@@ -1,6 +1,7 @@
 package io.balsa.server.http;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.config.MonitoringConfig;
@@ -17,15 +18,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP port of a node: probes, metrics, the console and the API. The port opens before the node starts, so that the probes also answer
  * while the node reads a long log. Probes are open to everybody, and all else to the users of the cluster.
  */
 public final class Monitoring implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Monitoring.class);
+    private static final Log LOG = Log.of(Monitoring.class);
 
     private static final List<String> SCRIPTS =
             List.of("console.js", "console-details.js", "console-diff.js", "console-keys.js", "console-value.js");

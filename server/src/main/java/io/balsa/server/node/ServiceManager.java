@@ -1,9 +1,8 @@
 package io.balsa.server.node;
 
+import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells systemd that the server is ready, if the unit has {@code Type=notify}.
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * native code, such as with a {@code /tmp} without programs. The unit then needs {@code NotifyAccess=all}.
  */
 public final class ServiceManager {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
+    private static final Log LOG = Log.of(ServiceManager.class);
     /** The variable in which systemd names its socket. */
     public static final String SOCKET = "NOTIFY_SOCKET";
 

@@ -1,18 +1,17 @@
 package io.balsa.server.tracing;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.statemachine.tracing.NodeTracing;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The tracing of a server, if its configuration enables it. The libraries of OpenTelemetry take half a second of processor time to load, so they
  * are loaded for the first request that is traced, on a thread of their own.
  */
 public final class ServerTracing implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerTracing.class);
+    private static final Log LOG = Log.of(ServerTracing.class);
 
     private final AtomicReference<AutoCloseable> collector = new AtomicReference<>(() -> {});
     private final Optional<NodeTracing> tracing;

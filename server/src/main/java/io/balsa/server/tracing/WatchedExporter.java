@@ -1,16 +1,15 @@
 package io.balsa.server.tracing;
 
+import io.balsa.raft.logging.Log;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes a line to the log when spans can't be sent any more, and another one when they can be sent again. */
 final class WatchedExporter implements SpanExporter {
-    private static final Logger LOG = LoggerFactory.getLogger(WatchedExporter.class);
+    private static final Log LOG = Log.of(WatchedExporter.class);
 
     private final SpanExporter exporter;
     private final String endpoint;

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.access;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,8 +17,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the requests of clients as lines of JSON. A thread of its own writes them, so a slow disk never delays the node. Events that
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class AuditLog implements AccessObserver, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+    private static final Log LOG = Log.of(AuditLog.class);
 
     /** The smallest size at which the file may be rotated. */
     public static final long MIN_FILE_BYTES = 1 << 20;

@@ -5,6 +5,7 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Engine;
@@ -45,8 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Session} of an application. It lasts until it is closed. When its session at the cluster is lost, another one
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ClientSession implements Session {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+    private static final Log LOG = Log.of(ClientSession.class);
 
     private final Runnable closeClient;
     private final SessionOptions options;

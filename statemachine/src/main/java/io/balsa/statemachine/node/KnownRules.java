@@ -1,5 +1,6 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -14,8 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The rights of users as this node knows them.
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * strong read, which needs a leader. Thread-safe.
  */
 final class KnownRules {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownRules.class);
+    private static final Log LOG = Log.of(KnownRules.class);
 
     private static final String FILE = "has-users";
     private static final long CONFIRMATION_MILLIS = 2_000;

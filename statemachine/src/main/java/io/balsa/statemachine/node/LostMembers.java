@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.NodeStatus;
@@ -16,15 +17,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets members back in that have lost their data, while this node leads. A node that waits with an empty data directory becomes a learner,
  * and replaces the voter of its name when it has caught up. Thread-safe.
  */
 final class LostMembers implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LostMembers.class);
+    private static final Log LOG = Log.of(LostMembers.class);
     private static final long PERIOD_MILLIS = 1_000;
 
     /** A voter that is silent for less may only have been restarted. */

@@ -9,6 +9,7 @@ import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.LeaderConnections;
@@ -37,12 +38,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates the parts of a {@link CoordinationNode} and connects them. If one part fails, the earlier ones are closed. */
 final class NodeAssembly {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
+    private static final Log LOG = Log.of(NodeAssembly.class);
 
     private final CoordinationNode.Builder description;
     private final NodeSettings settings;

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
@@ -22,12 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The sessions that an application has opened on a node in its process. They are closed with the node. Thread-safe. */
 final class NodeSessions implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeSessions.class);
+    private static final Log LOG = Log.of(NodeSessions.class);
 
     /** The wait for the first session. A new cluster begins when all its nodes have started, perhaps by hand. */
     private static final Duration FIRST_READY_TIMEOUT = Duration.ofMinutes(10);

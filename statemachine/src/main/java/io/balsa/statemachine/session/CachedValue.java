@@ -1,11 +1,10 @@
 package io.balsa.statemachine.session;
 
+import io.balsa.raft.logging.Log;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One value of a {@link KeyValueCache}, ready to use. {@link #get} reads a field, so it takes nanoseconds. Thread-safe.
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * @param <T> its type
  */
 public final class CachedValue<T> implements Supplier<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(CachedValue.class);
+    private static final Log LOG = Log.of(CachedValue.class);
 
     private final String key;
     private final ValueType<T> type;

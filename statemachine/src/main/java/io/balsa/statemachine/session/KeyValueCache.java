@@ -4,6 +4,7 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import java.time.Duration;
@@ -23,8 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A local copy of all keys that begin with a text, for configuration that is read all the time. It follows each change, usually within
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * change, so this is for some thousands of keys. Thread-safe.
  */
 public final class KeyValueCache implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyValueCache.class);
+    private static final Log LOG = Log.of(KeyValueCache.class);
     private static final Duration USUAL_WAIT = Duration.ofSeconds(10);
 
     private final String prefix;

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.tracing;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.RaftService;
 import io.opentelemetry.api.OpenTelemetry;
@@ -10,8 +11,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adds the work of nodes to the traces of their clients, by OpenTelemetry. {@code docs/monitoring.md} describes the spans.
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * to do. Thread-safe.
  */
 public final class NodeTracing implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeTracing.class);
+    private static final Log LOG = Log.of(NodeTracing.class);
     private static final int MAX_WAITING = 1024;
     private static final long IDLE_SECONDS = 30;
 

@@ -4,6 +4,7 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.transaction.TransactionClient;
 import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.UnfinishedTransactions;
@@ -17,8 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finishes transactions over several groups that their clients have left behind. It asks the group that decides, and then executes or drops the parts
@@ -33,7 +32,7 @@ public final class Finisher implements AutoCloseable {
     /** A part that is prepared for this time is overdue. So its client is dead, or so slow that it must try again. */
     static final int OVERDUE_SECONDS = 5;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Finisher.class);
+    private static final Log LOG = Log.of(Finisher.class);
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(OVERDUE_SECONDS);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -1,5 +1,6 @@
 package io.balsa.transaction.saga;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockRequest;
@@ -10,15 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The lock by which others know that a runner lives. If it is lost, others take the sagas of the runner, and the runner goes on with another lock under
  * another name. Thread-safe.
  */
 final class RunnerLock {
-    private static final Logger LOG = LoggerFactory.getLogger(RunnerLock.class);
+    private static final Log LOG = Log.of(RunnerLock.class);
     private static final int RENEWALS_PER_TTL = 3;
     private static final long RETRY_MILLIS = 1_000;
 

@@ -3,6 +3,7 @@ package io.balsa.transaction.saga;
 import static io.balsa.statemachine.transaction.Transactions.lock;
 
 import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyWatch;
@@ -26,15 +27,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Executes the sagas of one process. One thread at a time owns a saga. A worker calls its steps and writes the record, until the saga has to wait.
  * Timeouts, signals and handovers are handled by clerks: threads that run no code of the application, and so work even if all steps hang.
  */
 final class SagaRunner {
-    private static final Logger LOG = LoggerFactory.getLogger(SagaRunner.class);
+    private static final Log LOG = Log.of(SagaRunner.class);
     private static final long RETRY_MILLIS = 1_000;
     private static final long ISOLATION_RETRY_MILLIS = 50;
     private static final long NEVER = Long.MAX_VALUE;

@@ -7,6 +7,7 @@ import static io.balsa.statemachine.transaction.Transactions.lock;
 import static io.balsa.statemachine.transaction.Transactions.put;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyChangeListener;
 import io.balsa.statemachine.session.KeyInfo;
@@ -31,12 +32,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The records of sagas in the cluster. A record and the key beside it change in one transaction. */
 final class SagaStore {
-    private static final Logger LOG = LoggerFactory.getLogger(SagaStore.class);
+    private static final Log LOG = Log.of(SagaStore.class);
 
     /** A list reads this many records at a time. With the largest input and data they take 2 MiB. */
     private static final int RECORDS_AT_ONCE = 16;

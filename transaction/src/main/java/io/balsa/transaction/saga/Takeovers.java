@@ -2,6 +2,7 @@ package io.balsa.transaction.saga;
 
 import static io.balsa.statemachine.transaction.Transactions.lock;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Locks;
 import io.balsa.transaction.proto.SagaRecord;
 import io.balsa.transaction.saga.SagaStore.Stored;
@@ -16,15 +17,13 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives a runner the sagas that no living process executes, the oldest first: those of dead runners, and those that wait in the cluster. A scan costs
  * one read per definition and per runner that has sagas. Thread-safe.
  */
 final class Takeovers {
-    private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
+    private static final Log LOG = Log.of(Takeovers.class);
     private static final int PAGE = 1_000;
     /** So many sagas are taken over in parallel. */
     private static final int BATCH = 32;

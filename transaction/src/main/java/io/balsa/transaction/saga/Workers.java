@@ -1,5 +1,6 @@
 package io.balsa.transaction.saga;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,8 +12,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's steps on an executor, and keeps its capacity when steps hang. Thread-safe.
@@ -24,7 +23,7 @@ final class Workers {
     /** With this many abandoned threads, the process starts no further step. */
     static final int MAX_ABANDONED_THREADS = 256;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+    private static final Log LOG = Log.of(Workers.class);
     /** Time is counted in checks, so that a pause of the whole process is not taken for a hang. */
     private static final long CHECK_MILLIS = 100;
     /** How long a step has to react to its interrupt. */

@@ -2,6 +2,7 @@ package io.balsa.cap.map.registry;
 
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The registered instances as one node knows them, and its part in keeping them. A function of calls and their times, without threads or
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class ServiceTable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceTable.class);
+    private static final Log LOG = Log.of(ServiceTable.class);
 
     /** Separates the parts of a key; no valid name has it. */
     private static final char SEPARATOR = '\0';

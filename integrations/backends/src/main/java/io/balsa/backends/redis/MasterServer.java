@@ -1,5 +1,6 @@
 package io.balsa.backends.redis;
 
+import io.balsa.raft.logging.Log;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
@@ -10,12 +11,10 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The configured server; or, after a planned failover, the one that it named as its master. */
 public final class MasterServer implements RedisServers {
-    private static final Logger LOG = LoggerFactory.getLogger(MasterServer.class);
+    private static final Log LOG = Log.of(MasterServer.class);
 
     private final RedisClient client;
     private final RedisURI configured;

@@ -2,6 +2,7 @@ package io.balsa.backends.redis;
 
 import io.balsa.backends.Loop;
 import io.balsa.backends.redis.RedisRequests.Sender;
+import io.balsa.raft.logging.Log;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives published messages over a connection of its own. Messages may be lost while the connection is broken, so each new subscription means
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 // The listener hears of each subscription. The next check repeats a failed one.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class RedisChannels implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RedisChannels.class);
+    private static final Log LOG = Log.of(RedisChannels.class);
     private static final int MOST_WAITING = 10_000;
 
     /** A channel, or a pattern for the names of channels. */

@@ -1,10 +1,9 @@
 package io.balsa.spring.cloud;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.spring.ConfigurationChangedEvent;
 import java.util.HashSet;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
@@ -16,7 +15,7 @@ import org.springframework.core.Ordered;
 
 /** Refreshes the beans after a change of imported properties. A bean or listener that fails does not hold up the other beans. */
 final class BeanRefresher implements ApplicationListener<PayloadApplicationEvent<ConfigurationChangedEvent>>, Ordered {
-    private static final Logger LOG = LoggerFactory.getLogger(BeanRefresher.class);
+    private static final Log LOG = Log.of(BeanRefresher.class);
 
     private final ApplicationContext context;
     /** The failures of the last refresh, which were reported. Guarded by this. */

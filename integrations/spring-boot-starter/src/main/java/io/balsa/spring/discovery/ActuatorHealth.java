@@ -1,19 +1,18 @@
 package io.balsa.spring.discovery;
 
+import io.balsa.raft.logging.Log;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads a health group of the Actuator. Its classes differ between Spring Boot 3 and 4, and have the same methods; so this uses reflection. */
 final class ActuatorHealth {
-    private static final Logger LOG = LoggerFactory.getLogger(ActuatorHealth.class);
+    private static final Log LOG = Log.of(ActuatorHealth.class);
 
     private static final String ENDPOINT = "healthEndpoint";
     private static final Set<String> FAILING = Set.of("DOWN", "OUT_OF_SERVICE");

@@ -1,11 +1,10 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -27,7 +26,7 @@ import org.springframework.context.event.SmartApplicationListener;
  */
 final class ApplicationRegistration
         implements AutoServiceRegistration, SmartApplicationListener, SmartLifecycle, DisposableBean {
-    private static final Logger LOG = LoggerFactory.getLogger(ApplicationRegistration.class);
+    private static final Log LOG = Log.of(ApplicationRegistration.class);
 
     private final BalsaServiceRegistry registry;
     private final BalsaRegistration registration;

@@ -5,13 +5,12 @@ import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceUpdate;
 import io.balsa.discovery.UpdateListener;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ServiceInstance;
@@ -40,7 +39,7 @@ import reactor.core.scheduler.Schedulers;
  * others are cached, and a registry that fails is skipped. Never blocks. Thread-safe.
  */
 public final class BalsaServiceInstanceListSupplier implements ServiceInstanceListSupplier {
-    private static final Logger LOG = LoggerFactory.getLogger(BalsaServiceInstanceListSupplier.class);
+    private static final Log LOG = Log.of(BalsaServiceInstanceListSupplier.class);
 
     /** Spring's defaults. */
     private static final Duration CACHE_TTL = Duration.ofSeconds(35);

@@ -2,12 +2,11 @@ package io.balsa.spring.discovery;
 
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.logging.Log;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -26,7 +25,7 @@ import org.springframework.core.ResolvableType;
  * application listens.
  */
 final class HeartbeatEvents implements SmartInitializingSingleton, DisposableBean {
-    private static final Logger LOG = LoggerFactory.getLogger(HeartbeatEvents.class);
+    private static final Log LOG = Log.of(HeartbeatEvents.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ServiceDiscovery discovery;

@@ -1,17 +1,16 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.logging.Log;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stands in for a list of services that this application can't get. Spring's health indicator asks for the list by default, and would
  * report a working application as {@code DOWN}. Thread-safe.
  */
 final class UnlistedServices {
-    private static final Logger LOG = LoggerFactory.getLogger(UnlistedServices.class);
+    private static final Log LOG = Log.of(UnlistedServices.class);
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 

@@ -4,6 +4,7 @@ import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
@@ -13,8 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessResourceFailureException;
 
@@ -23,7 +22,7 @@ import org.springframework.dao.DataAccessResourceFailureException;
  * methods are those of {@link Lock} and of Spring Integration 7's {@code DistributedLock}; see {@link LocksWithTtl}.
  */
 final class RegistryLock implements Lock {
-    private static final Logger LOG = LoggerFactory.getLogger(RegistryLock.class);
+    private static final Log LOG = Log.of(RegistryLock.class);
 
     private final String key;
     private final Duration ttl;

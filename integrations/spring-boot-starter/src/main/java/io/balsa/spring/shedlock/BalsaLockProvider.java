@@ -3,6 +3,7 @@ package io.balsa.spring.shedlock;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
 import io.balsa.spring.LeftOutRuns;
 import io.balsa.spring.LockingThreads;
 import io.balsa.statemachine.session.InvalidRequestException;
@@ -23,8 +24,6 @@ import java.util.function.Function;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Locks of a Balsa cluster for the scheduled tasks of ShedLock, 6 and 7. The cluster counts the time of each lock, so the clocks of the
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class BalsaLockProvider extends LockingThreads implements ExtensibleLockProvider, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(BalsaLockProvider.class);
+    private static final Log LOG = Log.of(BalsaLockProvider.class);
 
     /** The longest time for which the cluster keeps a lock, or a session that sends nothing. */
     private static final Duration LONGEST = Duration.ofHours(24);

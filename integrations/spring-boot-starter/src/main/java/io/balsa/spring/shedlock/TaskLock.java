@@ -1,15 +1,14 @@
 package io.balsa.spring.shedlock;
 
+import io.balsa.raft.logging.Log;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The lock of a running task. */
 final class TaskLock extends AbstractSimpleLock {
-    private static final Logger LOG = LoggerFactory.getLogger(TaskLock.class);
+    private static final Log LOG = Log.of(TaskLock.class);
 
     private final BalsaLockProvider provider;
     private final EndingLock running;

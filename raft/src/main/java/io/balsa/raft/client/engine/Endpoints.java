@@ -1,5 +1,6 @@
 package io.balsa.raft.client.engine;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.RaftService;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,12 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The servers that a client knows, the connections to them, and the one that it believes to be the leader. Owned by the loop. */
 public final class Endpoints {
-    private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
+    private static final Log LOG = Log.of(Endpoints.class);
     /**
      * The maximum number of servers that are known only from hints. A server that sends false hints must not make the client
      * connect to any number of addresses.

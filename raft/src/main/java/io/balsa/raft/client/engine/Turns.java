@@ -2,6 +2,7 @@ package io.balsa.raft.client.engine;
 
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -12,8 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which thread runs the tasks of a {@link Loop}. A turn runs what is queued, and only one turn runs at a time.
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * turn that has not begun, and until the thread is back, whichever thread enqueues a task runs it. Thread-safe.
  */
 final class Turns {
-    private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+    private static final Log LOG = Log.of(Loop.class);
     private static final FullHeap.Message REPAIR_FAILED =
             new FullHeap.Message(LOG, "the client could not recover from {}");
 

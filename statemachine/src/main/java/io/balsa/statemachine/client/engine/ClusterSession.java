@@ -8,6 +8,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.CommandWindow;
 import io.balsa.raft.client.engine.Entrant;
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
@@ -26,8 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One session at the cluster: its liveness, its commands, and everything that ends with it. Owned by the loop; its id and liveness can be read, and
@@ -42,7 +41,7 @@ public final class ClusterSession {
 
     private static final long INSIST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterSession.class);
+    private static final Log LOG = Log.of(ClusterSession.class);
 
     private final Engine engine;
     private final long id;

@@ -8,6 +8,7 @@ import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.CommandWindow;
 import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.proto.Answer;
@@ -28,8 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What the features of one client share: its loop, its sessions at the cluster, its commands and its reads. Requests may begin on any thread, and
@@ -39,7 +38,7 @@ public final class Engine {
     /** Why calls fail in a {@linkplain Loop#onFailure repair}. */
     public static final String REPAIRED = "a task of the client has failed, as its log shows";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+    private static final Log LOG = Log.of(Engine.class);
     private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final boolean opensOnDemand;

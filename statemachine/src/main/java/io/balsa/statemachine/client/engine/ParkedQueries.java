@@ -3,6 +3,7 @@ package io.balsa.statemachine.client.engine;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,8 +15,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Does once per client what each watch would otherwise do for itself, so that traffic does not grow with the number of idle watches.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Its state belongs to the {@link Loop}. The public methods may be called from any thread.
  */
 public final class ParkedQueries {
-    private static final Logger LOG = LoggerFactory.getLogger(ParkedQueries.class);
+    private static final Log LOG = Log.of(ParkedQueries.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long AVOID_FOLLOWERS_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -6,6 +6,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.wire.Failures;
@@ -22,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A query that a server keeps until there is news. A watch gets any number of responses; a wait is a watch that ends at its first.
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
 // The continuations only enqueue tasks.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ParkedQuery {
-    private static final Logger LOG = LoggerFactory.getLogger(ParkedQuery.class);
+    private static final Log LOG = Log.of(ParkedQuery.class);
 
     /** How long an older server keeps a watch. It may never notice that the client has left. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(10);

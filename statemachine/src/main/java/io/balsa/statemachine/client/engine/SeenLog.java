@@ -1,7 +1,6 @@
 package io.balsa.statemachine.client.engine;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.balsa.raft.logging.Log;
 
 /**
  * What a client has seen of the cluster's log: its highest index, and the generation to which that belongs. A cluster that loses its data, or is
@@ -9,7 +8,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 final class SeenLog {
-    private static final Logger LOG = LoggerFactory.getLogger(SeenLog.class);
+    private static final Log LOG = Log.of(SeenLog.class);
 
     private final Runnable onNewGeneration;
 

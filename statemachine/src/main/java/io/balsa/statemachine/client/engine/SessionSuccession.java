@@ -5,6 +5,7 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
@@ -20,8 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the next session at the cluster when the present one is lost, for one {@link Engine}.
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class SessionSuccession {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionSuccession.class);
+    private static final Log LOG = Log.of(SessionSuccession.class);
     private static final Backoff ATTEMPTS = Backoff.ofMillis(50, 5_000);
     /** Before the first session the delays stay short, since the application waits for its cluster to start. */
     private static final Backoff FIRST_ATTEMPTS = Backoff.ofMillis(50, 500);

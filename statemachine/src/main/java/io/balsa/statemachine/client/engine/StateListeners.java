@@ -2,6 +2,7 @@ package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.SessionListener;
@@ -11,12 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls the listeners of a session once for each change of state, in order. A listener that blocks does not delay others. Owned by the loop. */
 public final class StateListeners {
-    private static final Logger LOG = LoggerFactory.getLogger(StateListeners.class);
+    private static final Log LOG = Log.of(StateListeners.class);
     private static final FullHeap.Message LISTENER_FAILED =
             new FullHeap.Message(LOG, "a listener of a session failed {}");
 

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.client.features;
 
 import io.balsa.raft.client.engine.Loop;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Operation;
@@ -22,8 +23,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The service instances that an application has registered. After a lost session they are registered again in the next one.
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
 // The failure of a continuation reaches the future that it completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class LastingRegistrations {
-    private static final Logger LOG = LoggerFactory.getLogger(LastingRegistrations.class);
+    private static final Log LOG = Log.of(LastingRegistrations.class);
 
     private record Key(String name, String id) {
         static Key of(ServiceInstance instance) {

@@ -4,6 +4,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
@@ -24,8 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends queries and passes the answers to a listener, until the watch or the session is closed or the listener fails. It continues after a
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
 // After a failed continuation the query is sent again.
 @SuppressWarnings("FutureReturnValueIgnored")
 abstract class WatchLoop implements Dependents.Dependent {
-    private static final Logger LOG = LoggerFactory.getLogger(WatchLoop.class);
+    private static final Log LOG = Log.of(WatchLoop.class);
     private static final FullHeap.Message RESTARTS =
             new FullHeap.Message(LOG, "{} restarts with the current state, since the heap was full");
     private static final FullHeap.Message LISTENER_FAILED = new FullHeap.Message(LOG, "{} ends: the listener failed");

@@ -8,6 +8,7 @@ import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRefusedException;
 import io.balsa.raft.port.ClientRequest;
@@ -38,7 +39,7 @@ public final class HandshakeDecoder implements Decoder {
     private static final NodeIdentity IDENTITY =
             new NodeIdentity("a", SELF, new byte[NodeIdentity.ID_BYTES], new byte[NodeIdentity.ID_BYTES], "host:7101");
     private static final GroupClients CLIENTS =
-            new GroupClients(IDENTITY, ServiceLimits.DEFAULT, new RefusalLog(NOPLogger.NOP_LOGGER));
+            new GroupClients(IDENTITY, ServiceLimits.DEFAULT, new RefusalLog(new Log(NOPLogger.NOP_LOGGER)));
     private static final int MAX_FRAME_BYTES = 4096;
     private static final long TIMEOUT_MILLIS = 1000;
 
@@ -88,7 +89,7 @@ public final class HandshakeDecoder implements Decoder {
 
     private static void accept(byte[] hello, byte[] frame) {
         FrameDecoder frames = new FrameDecoder();
-        RefusalLog refusals = new RefusalLog(NOPLogger.NOP_LOGGER);
+        RefusalLog refusals = new RefusalLog(new Log(NOPLogger.NOP_LOGGER));
         Received received = new Received();
         PeerGate gate = new PeerGate(
                 IDENTITY,

@@ -2,8 +2,10 @@ package io.balsa.raft;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.Timer;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DaemonThreads;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -45,6 +47,19 @@ final class ConcurrentReads<M> implements AutoCloseable {
     /** Runs a function whose consistency the node has confirmed. A later state is as good, since the store holds only committed commands. */
     void run(FunctionRead<M, ?> read) {
         submit(read, answers);
+    }
+
+    /** Like {@link #run}, and fails the read at its timeout, even if the store hangs. */
+    void runUntilTimeout(FunctionRead<M, ?> read, Timer timer) {
+        Runnable cancel = timer.schedule(
+                read.remainingNanos(),
+                () -> complete(
+                        read,
+                        new NotAppliedException(
+                                "the read was not served: it timed out in the store, or behind other reads"),
+                        answers));
+        CompletableFuture<?> unused = read.result().whenComplete((value, failure) -> cancel.run());
+        run(read);
     }
 
     /** Like {@link #run}, and completes the read on the thread that has run it. */

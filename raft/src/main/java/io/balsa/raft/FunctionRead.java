@@ -6,11 +6,13 @@ import java.util.function.Function;
 
 /**
  * One function that reads the state. If an attempt takes too long, the node may run the function again; the result of
- * any run is valid.
+ * any run is valid. So a slow function runs only once, and later attempts get its result.
  */
 final class FunctionRead<M, R> {
     /** A read with a very short timeout still expects the current state. */
     private static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Function<? super M, ? extends R> function;
     private final long beganNanos = System.nanoTime();
@@ -18,6 +20,7 @@ final class FunctionRead<M, R> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private volatile R value;
     private volatile Throwable thrown;
+    private volatile boolean wasSlow;
 
     FunctionRead(Function<? super M, ? extends R> function, long timeoutNanos) {
         this.function = function;
@@ -25,7 +28,11 @@ final class FunctionRead<M, R> {
     }
 
     boolean isOverdue() {
-        return System.nanoTime() - beganNanos > timeoutNanos;
+        return remainingNanos() < 0;
+    }
+
+    long remainingNanos() {
+        return timeoutNanos - (System.nanoTime() - beganNanos);
     }
 
     /** The result of the last run that has succeeded; null if there is none. */
@@ -38,6 +45,10 @@ final class FunctionRead<M, R> {
      * or other reads.
      */
     void run(M state) {
+        if (wasSlow) {
+            return;
+        }
+        long startNanos = System.nanoTime();
         try {
             value = function.apply(state);
             thrown = null;
@@ -48,6 +59,7 @@ final class FunctionRead<M, R> {
             // Errors, such as a failed assertion, are for the caller too.
             thrown = failure;
         }
+        wasSlow = System.nanoTime() - startNanos >= SLOW_NANOS;
     }
 
     /** @param failure why the node did not serve the read; null if it did */

@@ -1,8 +1,11 @@
 package io.balsa.raft;
 
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.RunningQuery;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -29,8 +32,13 @@ final class FunctionReads<M> {
 
     private final Map<Query, FunctionRead<M, ?>> reads = new ConcurrentHashMap<>();
 
+    /** Starts the progress reports of each query that is on its way to the state machine. */
+    private final Map<Query, Supplier<RunningQuery>> reports = new ConcurrentHashMap<>();
+
     /** Null unless the state allows concurrent reads. */
     private volatile ConcurrentReads<M> concurrent;
+
+    private volatile Timer timeouts;
 
     /** A key for a query. Two keys are equal if they hold the same array. */
     private static final class Query {
@@ -58,7 +66,8 @@ final class FunctionReads<M> {
     }
 
     /** Runs functions there from now on, once the node has answered their queries. */
-    void runOn(ConcurrentReads<M> threads) {
+    void runOn(ConcurrentReads<M> threads, Timer timer) {
+        timeouts = timer;
         concurrent = threads;
     }
 
@@ -70,7 +79,10 @@ final class FunctionReads<M> {
      */
     <R> CompletableFuture<R> read(
             Function<? super M, ? extends R> function, long timeoutNanos, Function<byte[], CompletableFuture<?>> ask) {
-        return start(new FunctionRead<>(function, timeoutNanos), ask, ConcurrentReads::run);
+        return start(
+                new FunctionRead<>(function, timeoutNanos),
+                ask,
+                (beside, read) -> beside.runUntilTimeout(read, timeouts));
     }
 
     /** Like {@link #read}, for a response to a client. No application code follows, so it does not wait for the application's executor. */
@@ -97,6 +109,24 @@ final class FunctionReads<M> {
             }
         });
         return read.result();
+    }
+
+    /** Sends a query that is no function to the node, and reports its progress during {@link #runReporting}. */
+    <R> CompletableFuture<R> reporting(byte[] query, Supplier<RunningQuery> start, Supplier<CompletableFuture<R>> ask) {
+        Query key = new Query(query);
+        reports.put(key, start);
+        return ask.get().whenComplete((response, failure) -> reports.remove(key, start));
+    }
+
+    /** Lets the state machine execute such a query. Called by the node. */
+    void runReporting(byte[] query, Runnable execution) {
+        Optional<RunningQuery> running =
+                Optional.ofNullable(reports.remove(new Query(query))).map(Supplier::get);
+        try {
+            execution.run();
+        } finally {
+            running.ifPresent(RunningQuery::finish);
+        }
     }
 
     /** Whether a query stands for a function. */

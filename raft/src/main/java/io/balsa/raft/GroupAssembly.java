@@ -123,7 +123,7 @@ final class GroupAssembly<M> {
                                     .orElseThrow()
                                     .test(store -> activities.run(Part.READ, false, () -> read.accept(store))),
                             port.answers(),
-                            options.maxPendingReads())));
+                            options.maxPendingReads())), port.timer());
         }
         LeaderPriorities.Member member =
                 parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
@@ -177,6 +177,6 @@ final class GroupAssembly<M> {
                                 port.states().newSlot())))
                 .map(validation -> unlessHung(validation, node, options))
                 .orElse(service);
-        return new GroupQueries<>(validated, reads, support, replica, options.maxCommandBytes());
+        return new GroupQueries<>(validated, reads, support, replica, options.maxCommandBytes(), port.timer());
     }
 }

@@ -3,9 +3,12 @@ package io.balsa.raft;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.RunningQuery;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Responses;
@@ -18,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /** Serves the queries that clients send as bytes: those for a {@link Queryable}, and the question whether the group has sessions. Thread-safe. */
 final class GroupQueries<M> implements RaftService {
@@ -31,17 +35,24 @@ final class GroupQueries<M> implements RaftService {
     private final SessionSupport sessions;
     private final Replica<M> replica;
     private final int maxQueryBytes;
+    private final Timer timer;
 
     /** @param visibleIndex the last entry that the query may have seen, if that is beyond what the node has applied */
     record Result(byte[] bytes, long visibleIndex) {}
 
     GroupQueries(
-            RaftService next, FunctionReads<M> reads, SessionSupport sessions, Replica<M> replica, int maxQueryBytes) {
+            RaftService next,
+            FunctionReads<M> reads,
+            SessionSupport sessions,
+            Replica<M> replica,
+            int maxQueryBytes,
+            Timer timer) {
         this.next = next;
         this.reads = reads;
         this.sessions = sessions;
         this.replica = replica;
         this.maxQueryBytes = maxQueryBytes;
+        this.timer = timer;
     }
 
     @Override
@@ -99,16 +110,25 @@ final class GroupQueries<M> implements RaftService {
                         : response;
             });
         }
-        return replica.hasOwnQueries() || read.query().length > maxQueryBytes
-                ? next.submit(request)
-                : serve(read, state -> ask(state, read.query()));
+        if (read.query().length > maxQueryBytes || (replica.hasOwnQueries() && read.isWatched())) {
+            return next.submit(request);
+        }
+        ProgressFuture response = new ProgressFuture();
+        Supplier<RunningQuery> start = () -> new RunningQuery(response, timer);
+        CompletableFuture<ClientResponse> served = replica.hasOwnQueries()
+                ? reads.reporting(read.query(), start, () -> next.submit(read))
+                : serve(read, state -> ask(state, read.query(), start));
+        CompletableFuture<?> unused =
+                served.whenComplete((result, failure) -> Futures.complete(response, result, failure));
+        return response;
     }
 
-    private static byte[] ask(Object state, byte[] query) {
+    private static byte[] ask(Object state, byte[] query, Supplier<RunningQuery> start) {
         if (!(state instanceof Queryable queryable)) {
             throw new UnsupportedOperationException(
                     state.getClass().getSimpleName() + " takes no queries of clients; let it implement Queryable");
         }
+        RunningQuery running = start.get();
         try {
             byte[] answer = queryable.query(query.clone());
             // A copy, because later commands may change the state's own array while it is being sent.
@@ -116,6 +136,8 @@ final class GroupQueries<M> implements RaftService {
         } catch (Exception | OutOfMemoryError rejection) {
             // A query that asks for a huge array must not halt each member that the client tries.
             throw new CompletionException(rejection);
+        } finally {
+            running.finish();
         }
     }
 

@@ -323,7 +323,10 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** How long to wait for one server before another is tried, if the request may be repeated. Default: 2 s. */
+        /**
+         * How long to wait for one server before another is tried, if the request may be repeated. It restarts whenever a member of a group reports
+         * that it is executing the query, which it does every 100 ms. Default: 2 s.
+         */
         public Builder attemptTimeout(Duration value) {
             attemptTimeout = positive("attemptTimeout", value);
             return this;

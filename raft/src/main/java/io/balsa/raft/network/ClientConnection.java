@@ -4,6 +4,7 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.TieredShare.Tier;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Watcher;
 import io.balsa.raft.proto.ClientRequestFrame;
@@ -99,7 +100,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /**
      * A response, and the request that it belongs to.
      *
-     * @param request null if it was rejected at once
+     * @param request null if it was rejected at once, or for a progress report
      * @param requestBytes the charge of the request, if this response ends it
      * @param responseBytes the charge of the response in the window
      */
@@ -322,13 +323,18 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     /** @param waited null if the request has not waited for memory */
     private void execute(long id, ClientRequest request, long requestBytes, WaitingRead waited) {
-        submit(groups == null ? service : groupsOfPending.getOrDefault(id, groups), request)
-                .whenComplete((response, failure) -> answered(
-                        id,
-                        request,
-                        requestBytes,
-                        failure == null && response != null ? response : ResponseFrames.failed(request, failure),
-                        waited));
+        CompletableFuture<ClientResponse> future =
+                submit(groups == null ? service : groupsOfPending.getOrDefault(id, groups), request);
+        if (future instanceof ProgressFuture running) {
+            // An older client knows no request with the negated id, and ignores this.
+            running.onProgress(() -> enqueue(new Answered(-id, null, 0, new ClientResponse.Busy(""), 0)));
+        }
+        future.whenComplete((response, failure) -> answered(
+                id,
+                request,
+                requestBytes,
+                failure == null && response != null ? response : ResponseFrames.failed(request, failure),
+                waited));
     }
 
     private static CompletableFuture<ClientResponse> submit(RaftService service, ClientRequest request) {

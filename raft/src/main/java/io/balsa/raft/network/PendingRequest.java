@@ -1,14 +1,13 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.port.ClientRequest;
-import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.Watcher;
 import io.balsa.raft.proto.ClientRequestFrame;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A request of a client and the future of its response. */
-public final class PendingRequest extends CompletableFuture<ClientResponse> {
+public final class PendingRequest extends ProgressFuture {
     /** What became of the copy that a spare connection has carried; see {@link ServerLink}. */
     enum Copy {
         NONE,

@@ -281,6 +281,10 @@ public final class ServerLink implements RaftService {
     // ---- the end of a request --------------------------------------------------------------------------------------
 
     private void responded(Lane lane, long id, ClientResponse response) {
+        if (id < 0) {
+            progressed(pending.find(-id));
+            return;
+        }
         if (response instanceof ClientResponse.Answer answer && answer.hasMore()) {
             pass(id, answer);
             return;
@@ -297,6 +301,14 @@ public final class ServerLink implements RaftService {
         } else {
             // Behind a load balancer, the spare may lead to another server. So the first connection decides.
             request.setCopy(response instanceof ClientResponse.Unknown ? Copy.IN_DOUBT : Copy.REJECTED);
+        }
+    }
+
+    /** The server is still executing a request, which is null if it has timed out here. */
+    private void progressed(PendingRequest request) {
+        if (request != null) {
+            pending.restartTimeout(request);
+            request.reportProgress();
         }
     }
 

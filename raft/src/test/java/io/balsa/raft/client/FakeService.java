@@ -4,6 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.RaftService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class FakeService implements RaftService, AutoCloseable {
         if (response.isPresent()) {
             return CompletableFuture.completedFuture(response.get());
         }
-        CompletableFuture<ClientResponse> future = new CompletableFuture<>();
+        CompletableFuture<ClientResponse> future = new ProgressFuture();
         unanswered.addLast(future);
         return future;
     }

@@ -11,6 +11,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Watcher;
 import java.time.Duration;
@@ -99,6 +100,36 @@ class RaftClientTest {
                 .isEqualTo(2);
         timer.advance(2_000);
         assertThat(timer.scheduled()).isZero();
+    }
+
+    /** A read with a timeout of 40 s, which the server a reports as running for this long. */
+    private CompletableFuture<?> readRunningFor(int seconds) {
+        server("a");
+        server("b").leads();
+        RaftClient client = client("a", "b");
+        client.tryFirstAsLeader("a");
+        CompletableFuture<?> read = client.read(ReadConsistency.LINEARIZABLE, 0, COMMAND, Duration.ofSeconds(40));
+        for (int i = 0; i < 10 * seconds; i++) {
+            timer.advance(100);
+            ((ProgressFuture) server("a").unanswered.getFirst()).reportProgress();
+        }
+        assertThat(server("b").requests).noneMatch(ClientRequest.Read.class::isInstance);
+        return read;
+    }
+
+    @Test
+    void aServerThatFreezesInAQueryIsLeftAfterOneAttemptTimeout() {
+        CompletableFuture<?> read = readRunningFor(7);
+        assertThat(read).isNotDone();
+        timer.advance(2_100);
+        assertThat(read).isCompleted();
+    }
+
+    @Test
+    void aRunningQueryStillTimesOut() {
+        assertThat(failureOf(readRunningFor(41)))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContaining("40s");
     }
 
     @Test

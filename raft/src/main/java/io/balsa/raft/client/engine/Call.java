@@ -148,6 +148,9 @@ public abstract class Call<T> extends TimedCall {
         return dispatcher.retryDelays().delayNanos(retries, dispatcher.nanoTime());
     }
 
+    /** Called with the future of each attempt that is not part of a run. */
+    void sent(CompletableFuture<ClientResponse> response) {}
+
     /** Called once when the call has ended. */
     void ended() {}
 
@@ -319,6 +322,7 @@ public abstract class Call<T> extends TimedCall {
         if (hasEffect()) {
             takeBack = () -> service.takeBack(response);
         }
+        sent(response);
         Loop loop = dispatcher.loop();
         loop.follow(
                 response,
@@ -464,7 +468,7 @@ public abstract class Call<T> extends TimedCall {
     }
 
     /** Sends the call to the next leader, because the old one does not respond. */
-    final void leave(String silent, String successor) {
+    void leave(String silent, String successor) {
         if (silent.equals(inFlightTo) && needsLeader() && isRepeatable()) {
             failures().remember(silent, "no answer, and " + successor + " leads now");
             giveUpAttempt();

@@ -2,15 +2,24 @@ package io.balsa.raft.client.engine;
 
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ProgressFuture;
 import io.balsa.raft.port.ReadConsistency;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a value that the state machine can return at once. */
+/**
+ * Reads a value for which the state machine waits for no change. While a server reports that it is executing the query, the call is not retried:
+ * another server would take as long, and hold up its commands too.
+ */
 public final class ReadCall extends Call<ClientResponse.Answer> {
     private final ReadConsistency consistency;
     private final long minIndex;
     private final byte[] query;
+
+    // The last progress report. Written by the thread that brings it.
+    private volatile long reportedNanos;
+    private volatile boolean hasReport;
 
     public ReadCall(
             Dispatcher dispatcher, ReadConsistency consistency, long minIndex, byte[] query, long timeoutNanos) {
@@ -44,6 +53,35 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
     @Override
     long attemptTimeoutNanos() {
         return dispatcher.attemptNanos();
+    }
+
+    @Override
+    void sent(CompletableFuture<ClientResponse> response) {
+        hasReport = false;
+        if (response instanceof ProgressFuture running) {
+            running.onProgress(() -> {
+                reportedNanos = dispatcher.nanoTime();
+                hasReport = true;
+            });
+        }
+    }
+
+    @Override
+    long progressNanos(long sinceNanos) {
+        return hasReport ? reportedNanos : sinceNanos;
+    }
+
+    @Override
+    boolean hasFixedTimeout() {
+        return true;
+    }
+
+    /** A query that is running has its read index, so its result is valid under any later leader. */
+    @Override
+    void leave(String silent, String successor) {
+        if (!hasReport) {
+            super.leave(silent, successor);
+        }
     }
 
     static long toMillis(long nanos) {

@@ -236,7 +236,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             return;
         }
         try {
-            machine.read(query, reply);
+            reads.runReporting(query, () -> machine.read(query, reply));
         } catch (OutOfMemoryError | StackOverflowError failure) {
             // A client's bytes can cause these, and a read has changed nothing.
             throw new IllegalArgumentException("the state failed on the query with " + failure, failure);

@@ -9,8 +9,10 @@ import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -22,12 +24,18 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     private static final long CLOSE_MILLIS = 30_000;
     private static final ClientResponse CLOSED = new ClientResponse.Unavailable("the node was closed");
 
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private record Pending(ClientRequest.Propose command, CompletableFuture<ClientResponse> response) {}
 
     private final RaftService node;
     private final Consumer<byte[]> validator;
     private final RaftOptions options;
     private final TaskSlot slot;
+
+    // The last command whose validation was slow, and its verdict. Its client has probably sent copies meanwhile.
+    private byte[] slowCommand = new byte[0];
+    private Optional<ClientResponse> slowRejection = Optional.empty();
 
     // Guarded by this.
     private final Queue<Pending> queue = new ArrayDeque<>();
@@ -81,18 +89,35 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
         if (pending == null) {
             return 0;
         }
+        Optional<ClientResponse> rejection = validate(pending.command().command());
+        if (rejection.isPresent()) {
+            pending.response().complete(rejection.get());
+        } else {
+            CompletableFuture<?> unused = node.submit(pending.command()).thenAccept(pending.response()::complete);
+        }
+        return 1;
+    }
+
+    private Optional<ClientResponse> validate(byte[] payload) {
+        if (SessionCommand.areCopies(payload, slowCommand)) {
+            return slowRejection;
+        }
+        long startNanos = System.nanoTime();
+        Optional<ClientResponse> rejection = Optional.empty();
         try {
-            byte[] command = SessionCommand.applicationCommand(pending.command().command());
+            byte[] command = SessionCommand.applicationCommand(payload);
             if (command != null) {
                 validator.accept(command);
             }
-        } catch (Throwable rejection) {
+        } catch (Throwable failure) {
             // A poison command may cause an error too, such as a stack overflow.
-            pending.response().complete(new ClientResponse.Invalid("the validator rejected it: " + rejection));
-            return 1;
+            rejection = Optional.of(new ClientResponse.Invalid("the validator rejected it: " + failure));
         }
-        CompletableFuture<?> unused = node.submit(pending.command()).thenAccept(pending.response()::complete);
-        return 1;
+        if (System.nanoTime() - startNanos >= SLOW_NANOS) {
+            slowCommand = payload;
+            slowRejection = rejection;
+        }
+        return rejection;
     }
 
     @Override

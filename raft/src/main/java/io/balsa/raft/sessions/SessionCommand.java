@@ -102,6 +102,15 @@ public record SessionCommand(boolean isOpen, long session, long sequence, long a
                 && (payload[Long.BYTES] == OPEN || payload[Long.BYTES] == COMMAND);
     }
 
+    /** Whether two payloads are attempts of the same command of a session. Only their two distances may differ. */
+    public static boolean areCopies(byte[] one, byte[] other) {
+        int identityBytes = HEADER_BYTES - 2 * Character.BYTES;
+        return isIn(other)
+                && isIn(one)
+                && Arrays.equals(one, 0, identityBytes, other, 0, identityBytes)
+                && Arrays.equals(one, HEADER_BYTES, one.length, other, HEADER_BYTES, other.length);
+    }
+
     /** Reads the envelope of a payload that {@linkplain #isIn has one}. */
     static SessionCommand of(byte[] payload) {
         ByteBuffer header = ByteBuffer.wrap(payload).position(Long.BYTES);

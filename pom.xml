@@ -150,6 +150,13 @@
     <spotless.check.skip>${balsa.checks.skip}</spotless.check.skip>
     <enforcer.skip>${balsa.checks.skip}</enforcer.skip>
     <forbiddenapis.skip>${balsa.checks.skip}</forbiddenapis.skip>
+    <balsa.forbidden.loggers>
+      @ignoreMissingClasses
+      @defaultMessage Its appenders may block the calling thread; use io.balsa.raft.logging.Log
+      org.slf4j.LoggerFactory#getLogger(**)
+      java.lang.System#getLogger(**)
+      java.util.logging.Logger#getLogger(**)
+    </balsa.forbidden.loggers>
     <!-- The classes of the module test-rules. -->
     <balsa.test.rules>${maven.multiModuleProjectDirectory}/verification/test-rules/target/classes</balsa.test.rules>
     <!-- Which tests run, by tag. Those tagged slow and the integration tests (*IT) run with the profile slow. -->
@@ -551,6 +558,7 @@
               <exclude>io/balsa/raft/LocalNodes.java</exclude>
               <exclude>io/balsa/raft/LocalGroup.java</exclude>
               <exclude>io/balsa/raft/ReplicatedStateMachine.java</exclude>
+              <exclude>io/balsa/simulation/state/CrashPoints.java</exclude>
             </sourceFileExcludes>
             <!-- For the omitted types. Javadoc 17 crashes if it finds records on the source path instead. -->
             <additionalDependencies>
@@ -787,6 +795,7 @@
             <signaturesFiles>
               <signaturesFile>${maven.multiModuleProjectDirectory}/verification/test-rules/forbidden-calls.txt</signaturesFile>
             </signaturesFiles>
+            <signatures>${balsa.forbidden.loggers}</signatures>
             <failOnUnsupportedJava>false</failOnUnsupportedJava>
           </configuration>
           <executions>

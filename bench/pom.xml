@@ -18,6 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The last is for Agrona's buffers, with which Aeron works. -->
     <balsa.test.flags>${balsa.jvm.flags} --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</balsa.test.flags>
+    <balsa.forbidden.loggers/>
     <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
     <!-- benchmarks.jar contains every rival, and is slow to build. Only the launcher and the slow tests need it: see the profiles. -->
     <balsa.bench.jar.phase>none</balsa.bench.jar.phase>

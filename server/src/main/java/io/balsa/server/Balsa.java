@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.BalsaVersion;
 import io.balsa.server.demo.Terminal;
 import io.balsa.statemachine.session.UnicodeText;
@@ -88,8 +89,12 @@ public final class Balsa {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
             }
         }
+        boolean isServer = arguments.length > 0 && arguments[0].equals("serve");
+        if (isServer) {
+            QueuedOutput.replaceStandardStreams();
+        }
         StandardOutput out = new StandardOutput(
-                new FileOutputStream(FileDescriptor.out),
+                isServer ? System.out : new FileOutputStream(FileDescriptor.out),
                 () -> Terminal.isTerminal(1) || StandardOutput.isDiscarded(),
                 PipeReader::whenGone);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
@@ -220,6 +225,8 @@ public final class Balsa {
     }
 
     private static void printError(PrintWriter err, String message) {
+        // The warnings that explain an error come before it.
+        Log.queue().flush();
         err.println("balsa: " + PrintableText.of(String.valueOf(message)));
     }
 

@@ -134,6 +134,7 @@ class MembershipIT {
         assertThat(node.isAlive()).isTrue();
         assertThat(node.out().lines().filter(text -> text.startsWith(role + ": ")))
                 .hasSize(1);
+        await().until(() -> node.err().contains(beginning));
         assertThat(node.err().lines().filter(text -> text.contains(beginning))).hasSize(1);
     }
 

@@ -1,9 +1,12 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.logging.Log;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
@@ -24,6 +27,7 @@ import java.util.function.Consumer;
 // The handlers of the connection notice when a write or a close fails.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Listener {
+    private static final Log LOG = Log.of(Listener.class);
     private static final int BACKLOG = 4_096;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
@@ -79,6 +83,14 @@ final class Listener {
             throw cannotListen(bind, bound.cause());
         }
         listener.server = bound.channel();
+        // After Netty's acceptor, which pauses the port after a failure.
+        listener.server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+                // Otherwise Netty logs it, and runs the application's appenders on the network thread.
+                LOG.warn("can't accept a connection on {}: {}", bind, failure.toString());
+            }
+        });
         return listener;
     }
 

@@ -140,8 +140,9 @@ final class LockRunCommand extends ClusterCommand {
 
     /** Called on a thread of the lock, so it must not block. */
     private void onLost(ChildProcess running) {
-        output.note("lock '" + name + "' was lost; ending the command");
         Thread thread = new Thread(() -> running.endTree(killAfter), "balsa-lock-run-end");
+        // Queued, since the command must stop even if nobody reads standard error.
+        Log.queue().offer(() -> output.note("lock '" + name + "' was lost; ending the command"), 0);
         ending.set(thread);
         thread.start();
     }
@@ -152,6 +153,7 @@ final class LockRunCommand extends ClusterCommand {
             output.note("lock '" + name + "' was lost before the command ended");
         } else {
             thread.join();
+            Log.queue().flush();
         }
         return ExitCode.LOCK_LOST.code();
     }

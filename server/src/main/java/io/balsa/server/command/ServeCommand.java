@@ -146,6 +146,7 @@ public final class ServeCommand implements Callable<Integer> {
     private static void stop(CompletableFuture<Void> stopped, Signals.Signal signal) {
         if (!stopped.complete(null)) {
             // A second signal asks to stop at once.
+            Log.queue().flush();
             Runtime.getRuntime().halt(signal.exitCode());
         }
     }

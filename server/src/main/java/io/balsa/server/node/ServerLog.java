@@ -11,6 +11,7 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
 import io.balsa.server.LogSetup;
+import io.balsa.server.QueuedOutput;
 import io.balsa.server.config.LogTopic;
 import io.balsa.server.config.LoggingConfig;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class ServerLog {
      * @throws CommandFailure if the file of the log can't be written
      */
     public static void set(LoggingConfig config, Level level) {
-        set((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME), config, level);
+        set((Logger) LoggerFactory.getILoggerFactory().getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME), config, level);
     }
 
     /** @param root the root logger */
@@ -76,7 +77,7 @@ public final class ServerLog {
         appender.setContext(root.getLoggerContext());
         appender.setEncoder(LogSetup.encoder(root.getLoggerContext()));
         try {
-            appender.setOutputStream(RotatingFile.open(file));
+            appender.setOutputStream(new QueuedOutput(RotatingFile.open(file)));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,

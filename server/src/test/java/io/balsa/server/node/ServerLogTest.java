@@ -2,12 +2,14 @@ package io.balsa.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import io.balsa.raft.logging.Log;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.LogSetup;
 import io.balsa.server.config.LogTopic;
@@ -47,6 +49,7 @@ class ServerLogTest {
         Path file = directory.resolve("balsa.log");
         set(new LoggingConfig(Optional.empty(), true, LoggingConfig.Output.FILE, Optional.of(file), Map.of()));
         context.getLogger("io.balsa.any").info("hello");
+        await().until(() -> Log.blockedNanos() == 0);
         assertThat(Files.readString(file)).contains("\"message\":\"hello\"").endsWith("}\n");
     }
 
@@ -56,6 +59,7 @@ class ServerLogTest {
         Path file = directory.resolve("balsa.log");
         set(new LoggingConfig(Optional.empty(), false, LoggingConfig.Output.FILE, Optional.of(file), Map.of()));
         context.getLogger("io.balsa.any").info("the lock '{}' was lost", "a\n2026 ERROR forged\033[2J");
+        await().until(() -> Log.blockedNanos() == 0);
         assertThat(Files.readAllLines(file)).singleElement().satisfies(line -> assertThat(line)
                 .endsWith("the lock 'a\\n2026 ERROR forged\\u001b[2J' was lost"));
     }

@@ -104,7 +104,7 @@ public final class SimulateCommand implements Callable<Integer> {
             }
         }
         // Warnings of simulated servers are part of the trace, not of the log.
-        ((Logger) LoggerFactory.getLogger("io.balsa")).setLevel(Level.OFF);
+        ((Logger) LoggerFactory.getILoggerFactory().getLogger("io.balsa")).setLevel(Level.OFF);
         Optional<HistoryExport> export = Optional.ofNullable(histories).map(HistoryExport::new);
         return replay == null ? runSeeds(export) : replay(replay, export);
     }

@@ -57,6 +57,17 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-simulation</artifactId>
+      <!-- Only DiskStateCheck needs these. -->
+      <exclusions>
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy-agent</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.ow2.asm</groupId>
+          <artifactId>asm</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Of log.storage: chronicle. -->
     <dependency>

@@ -40,6 +40,17 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-simulation</artifactId>
       <scope>test</scope>
+      <!-- Lincheck has its own versions. -->
+      <exclusions>
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy-agent</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.ow2.asm</groupId>
+          <artifactId>asm</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -47,6 +58,17 @@
       <version>${project.version}</version>
       <type>${balsa.test.jar.type}</type>
       <scope>test</scope>
+      <!-- Lincheck has its own versions. -->
+      <exclusions>
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy-agent</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.ow2.asm</groupId>
+          <artifactId>asm</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.lincheck</groupId>

@@ -19,9 +19,9 @@ import java.util.random.RandomGenerator;
  * }</pre>
  *
  * <p>One store gets the commands one by one. Another gets them in random batches, and is synced, reopened, restarted from a copy of its directory,
- * and replaced by its checkpoints. Both must give the same results and reads at each position. The copies are taken between calls, and while {@code
- * apply} takes a command from its list. So they miss a crash between two writes that both follow the last command, and a write that {@code sync}
- * leaves in the operating system's cache.
+ * and replaced by its checkpoints. Both must give the same results and reads at each position. The copies are taken between calls, and during {@code
+ * apply} before each call in the store's own code. For that, the check attaches a Java agent to its JVM. It misses a crash within one call to a library,
+ * between two writes of another thread, and a write that {@code sync} leaves in the operating system's cache.
  *
  * @param <S> the type of the store
  */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,8 +61,10 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
     void check(Map<String, Function<RandomGenerator, byte[]>> commands) {
         try {
             record(commands);
+            CrashPoints.addTo(store.getClass());
             steps.clear();
             open(Files.createDirectory(newPath()), "open an empty store");
+            applyBatch(true);
             while (position < ENTRIES) {
                 applyBatch(false);
                 disturb();
@@ -115,7 +118,7 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
         open(copyOf(directory), "crash at entry " + position + ", and restart");
     }
 
-    /** @param crashes whether to restart from a copy that is taken while the store takes one of the commands */
+    /** @param crashes whether to restart from each state that the files go through meanwhile */
     private void applyBatch(boolean crashes) throws Exception {
         int end = Math.min(ENTRIES, position + 1 + random.nextInt(MAX_BATCH));
         if (end == position) {
@@ -130,14 +133,16 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
                 + commands.stream()
                         .map(command -> BytesText.of(command.bytes()))
                         .toList());
-        int crashAt = crashes && !commands.isEmpty() ? random.nextInt(commands.size()) : -1;
-        List<Path> copies = new ArrayList<>();
+        Map<Map<Path, String>, Path> copies = new LinkedHashMap<>();
+        Runnable crashPoint = () -> {
+            if (crashes) {
+                copyIfChanged(copies);
+            }
+        };
         List<DiskState.Command> watched = new AbstractList<>() {
             @Override
             public DiskState.Command get(int number) {
-                if (number == crashAt) {
-                    copies.add(copyOf(directory));
-                }
+                crashPoint.run();
                 return commands.get(number);
             }
 
@@ -146,7 +151,7 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
                 return commands.size();
             }
         };
-        List<String> results = textsOf(store.apply(watched, positionOf(end)));
+        List<String> results = textsOf(CrashPoints.during(() -> store.apply(watched, positionOf(end)), crashPoint));
         List<String> expected =
                 entries.stream().flatMap(entry -> entry.results().stream()).toList();
         require(
@@ -158,8 +163,22 @@ final class StoreRun<S extends DiskState> implements AutoCloseable {
         position = end;
         require(storedPosition() == end, "position() does not return what the last apply() was given");
         compareReads();
-        if (!copies.isEmpty()) {
-            open(copies.get(copies.size() - 1), "crash during that batch, and restart");
+        // The run continues from the last one.
+        List<Path> states = new ArrayList<>(copies.values());
+        Collections.rotate(states, random.nextInt(MAX_BATCH));
+        for (Path copy : states) {
+            position = end;
+            open(copy, "crash during that batch, and restart");
+        }
+    }
+
+    /** @param copies by their content */
+    private void copyIfChanged(Map<Map<Path, String>, Path> copies) {
+        try {
+            copies.computeIfAbsent(contentOf(directory), content -> copyOf(directory));
+        } catch (IOException deletedMeanwhile) {
+            // By a background thread of the store. The copy waits for it.
+            copies.put(Map.of(), copyOf(directory));
         }
     }
 

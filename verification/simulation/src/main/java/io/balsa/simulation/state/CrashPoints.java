@@ -109,7 +109,7 @@ public final class CrashPoints {
     private static boolean belongsTo(Class<?> store, Class<?> type) {
         return store.getClassLoader() != null
                 && Objects.equals(type.getClassLoader(), store.getClassLoader())
-                && !type.getName().startsWith(CrashPoints.class.getName())
+                && !type.equals(CrashPoints.class)
                 && (type.getPackageName().equals(store.getPackageName())
                         || type.getProtectionDomain().equals(store.getProtectionDomain())
                         || belongsTo(store.getSuperclass(), type));

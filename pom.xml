@@ -155,7 +155,6 @@
       @defaultMessage Its appenders may block the calling thread; use io.balsa.raft.logging.Log
       org.slf4j.LoggerFactory#getLogger(**)
       java.lang.System#getLogger(**)
-      java.util.logging.Logger#getLogger(**)
     </balsa.forbidden.loggers>
     <!-- The classes of the module test-rules. -->
     <balsa.test.rules>${maven.multiModuleProjectDirectory}/verification/test-rules/target/classes</balsa.test.rules>

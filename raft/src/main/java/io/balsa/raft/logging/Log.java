@@ -22,6 +22,11 @@ public final class Log {
 
     private static final OutputQueue QUEUE = new OutputQueue(Log::reportDropped);
 
+    static {
+        // The first line may meet a full heap, and an initializer that has failed never runs again.
+        Level[] unused = Level.values();
+    }
+
     private final Logger logger;
 
     public Log(Logger logger) {

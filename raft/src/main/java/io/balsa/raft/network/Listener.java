@@ -83,15 +83,20 @@ final class Listener {
             throw cannotListen(bind, bound.cause());
         }
         listener.server = bound.channel();
+        // Not on the application's thread, where Netty would leave a thread local that prevents unloading.
+        listener.server.eventLoop().execute(() -> listener.logFailures(bind));
+        return listener;
+    }
+
+    private void logFailures(HostAndPort bind) {
         // After Netty's acceptor, which pauses the port after a failure.
-        listener.server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+        server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
                 // Otherwise Netty logs it, and runs the application's appenders on the network thread.
                 LOG.warn("can't accept a connection on {}: {}", bind, failure.toString());
             }
         });
-        return listener;
     }
 
     private void add(Channel channel) {

@@ -115,15 +115,17 @@ final class GroupAssembly<M> {
      */
     RaftGroup<M> begin(RaftNode node, RaftOptions options, GroupPeers peers, Runnable close) {
         if (machine.allowsConcurrentReads()) {
-            reads.runOn(parts.keep(
-                    "reads",
-                    new ConcurrentReads<>(
-                            description.id,
-                            read -> replica.store()
-                                    .orElseThrow()
-                                    .test(store -> activities.run(Part.READ, false, () -> read.accept(store))),
-                            port.answers(),
-                            options.maxPendingReads())), port.timer());
+            reads.runOn(
+                    parts.keep(
+                            "reads",
+                            new ConcurrentReads<>(
+                                    description.id,
+                                    read -> replica.store()
+                                            .orElseThrow()
+                                            .test(store -> activities.run(Part.READ, false, () -> read.accept(store))),
+                                    port.answers(),
+                                    options.maxPendingReads())),
+                    port.timer());
         }
         LeaderPriorities.Member member =
                 parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));

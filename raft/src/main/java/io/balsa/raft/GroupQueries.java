@@ -2,9 +2,9 @@ package io.balsa.raft;
 
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.client.engine.RunningQuery;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;

@@ -4,6 +4,7 @@ import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.Part;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
@@ -23,7 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import io.balsa.raft.logging.Log;
 
 /**
  * Moves the leadership of groups to the members with the highest election priority. The core uses the priority only to delay elections, so the

@@ -81,6 +81,9 @@ class UnreadOutputIT {
                     .close());
         }
 
+        await().untilAsserted(() -> assertThat(
+                        Cli.run("health", "--cluster", cluster.addresses()).out())
+                .contains("node n2 can't write its log output"));
         assertThat(nodes.get(0).terminate().exitCode()).isZero();
         put(cluster);
 

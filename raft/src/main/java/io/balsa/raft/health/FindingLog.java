@@ -1,16 +1,15 @@
 package io.balsa.raft.health;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Health;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs a finding when it appears or becomes a problem, once a minute while it lasts, and when it is gone. Not thread-safe. */
 public final class FindingLog {
-    private static final Logger LOG = LoggerFactory.getLogger(FindingLog.class);
+    private static final Log LOG = Log.of(FindingLog.class);
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record Logged(Health.Finding finding, long nanos) {}

@@ -32,7 +32,8 @@ public record HealthReport(
         long stateLagNanos,
         int stateBusyPercent,
         boolean isSlow,
-        boolean hasResigned, boolean isOutvoted,
+        boolean hasResigned,
+        boolean isOutvoted,
         List<Health.Finding> findings) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
@@ -65,9 +66,14 @@ public record HealthReport(
     }
 
     /** The first problem that keeps the sender from leading. One that lacks checkpoints, or differs like all others, still beats a leader that hangs. */
-public Optional<Health.Finding> disqualification() { return findings.stream().filter(finding -> finding.isProblem() && !Part.CHECKPOINT.isNamedBy(finding)).filter(finding -> isOutvoted || !Part.DIGEST.isNamedBy(finding)).findFirst(); }
+    public Optional<Health.Finding> disqualification() {
+        return findings.stream()
+                .filter(finding -> finding.isProblem() && !Part.CHECKPOINT.isNamedBy(finding))
+                .filter(finding -> isOutvoted || !Part.DIGEST.isNamedBy(finding))
+                .findFirst();
+    }
 
-public byte[] encode() {
+    public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(MAGIC);
@@ -76,7 +82,8 @@ public byte[] encode() {
             out.writeLong(stateLagNanos);
             out.writeByte(stateBusyPercent);
             out.writeBoolean(isSlow);
-            out.writeBoolean(hasResigned); out.writeBoolean(isOutvoted);
+            out.writeBoolean(hasResigned);
+            out.writeBoolean(isOutvoted);
             List<Health.Finding> sent = findings.subList(0, Math.min(findings.size(), MAX_FINDINGS));
             out.writeByte(sent.size());
             for (Health.Finding finding : sent) {
@@ -103,7 +110,8 @@ public byte[] encode() {
                             in.readUnsignedByte(),
                             in.readBoolean(),
                             in.readBoolean(),
-                            in.readBoolean(), readFindings(in)));
+                            in.readBoolean(),
+                            readFindings(in)));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

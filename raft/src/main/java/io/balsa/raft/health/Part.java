@@ -33,9 +33,11 @@ public enum Part {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    public boolean isNamedBy(Health.Finding finding) { return finding.part().equals(label()); }
+    public boolean isNamedBy(Health.Finding finding) {
+        return finding.part().equals(label());
+    }
 
-/** A finding about this part, whose detail is "node n1 " and the predicate. */
+    /** A finding about this part, whose detail is "node n1 " and the predicate. */
     public Health.Finding finding(NodeId member, boolean isProblem, String predicate) {
         return new Health.Finding(member, label(), isProblem, "node " + member + " " + predicate);
     }

@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * A member's own verdict on its progress. The measure is <em>lag</em>: how long entries wait for its log, and for its state.
@@ -74,18 +71,21 @@ public final class Vitals {
             Optional<Part> slow) {}
 
     /** What is known about a member besides its lag. Called by any thread, and must not block. */
-public interface Conditions {
-List<Health.Finding> findings();
+    public interface Conditions {
+        List<Health.Finding> findings();
 
-/** Whether its state differs from that of a majority. */
-default boolean isOutvoted() { return false; }
+        /** Whether its state differs from that of a majority. */
+        default boolean isOutvoted() {
+            return false;
+        }
 
-/** Whether its store is making a checkpoint. One that hangs becomes a finding. */
-default boolean isCheckpointing() { return false; }
-}
+        /** Whether its store is making a checkpoint. One that hangs becomes a finding. */
+        default boolean isCheckpointing() {
+            return false;
+        }
+    }
 
-public Vitals(
-            NodeId self, Duration electionTimeout, Activities activities, Conditions conditions) {
+    public Vitals(NodeId self, Duration electionTimeout, Activities activities, Conditions conditions) {
         this.self = self;
         this.activities = activities;
         this.conditions = conditions;
@@ -217,15 +217,21 @@ public Vitals(
     }
 
     /** See {@link Conditions#isOutvoted}. */
-public boolean isOutvoted() { return conditions.isOutvoted(); }
+    public boolean isOutvoted() {
+        return conditions.isOutvoted();
+    }
 
-/** Whether a follower could not catch up from this member's store. */
-public boolean hasCheckpointProblem() { return conditions.findings().stream().anyMatch(Part.CHECKPOINT::isNamedBy); }
+    /** Whether a follower could not catch up from this member's store. */
+    public boolean hasCheckpointProblem() {
+        return conditions.findings().stream().anyMatch(Part.CHECKPOINT::isNamedBy);
+    }
 
-/** Whether commands wait for the store to copy itself. */
-public boolean waitsForCheckpoint() { return activities.nanosIn(Part.SNAPSHOT) > 0 && conditions.isCheckpointing(); }
+    /** Whether commands wait for the store to copy itself. */
+    public boolean waitsForCheckpoint() {
+        return activities.nanosIn(Part.SNAPSHOT) > 0 && conditions.isCheckpointing();
+    }
 
-/**
+    /**
      * Whether this leader's state is saturated, and a follower that is nearly as fast is about to have a problem. Under lasting overload it would fall
      * behind without bound. A sick follower holds up nobody.
      */
@@ -340,7 +346,9 @@ public boolean waitsForCheckpoint() { return activities.nanosIn(Part.SNAPSHOT) >
                 Math.max(now.stateLag, callNanos >= PERIOD_NANOS ? callNanos : 0),
                 now.stateBusyPercent,
                 now.slow.isPresent(),
-                hasResigned, isOutvoted(), findings);
+                hasResigned,
+                isOutvoted(),
+                findings);
     }
 
     private static String inWords(long nanos) {

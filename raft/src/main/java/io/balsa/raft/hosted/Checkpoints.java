@@ -10,8 +10,10 @@ import java.util.concurrent.Executor;
 
 /** A snapshot storage whose own snapshots only mark how far a store is durable. It makes the files for a follower on demand. Thread-safe. */
 public interface Checkpoints {
-/** Whether a checkpoint is being made. Never blocks. */
-default boolean isCheckpointing() { return false; }
+    /** Whether a checkpoint is being made. Never blocks. */
+    default boolean isCheckpointing() {
+        return false;
+    }
 
     /**
      * What the storage needs of its node.

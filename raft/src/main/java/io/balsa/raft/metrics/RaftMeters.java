@@ -3,6 +3,7 @@ package io.balsa.raft.metrics;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.Part;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.NodeFigures;
 import io.balsa.raft.node.RaftNode;
@@ -214,6 +215,12 @@ public final class RaftMeters implements AutoCloseable {
     private void bindHealth() {
         lag(Part.LOG, Health::logLag);
         lag(Part.APPLY, Health::stateLag);
+        counter(
+                "balsa.log.dropped",
+                "Lines of log output that this process has dropped",
+                "lines",
+                tags,
+                own -> Log.droppedLines());
         for (Part part : Part.values()) {
             gauge(
                     "balsa.health",

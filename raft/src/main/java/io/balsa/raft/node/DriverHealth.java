@@ -9,6 +9,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.Vitals;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;
@@ -17,15 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a sick member from leading. It feeds the member's {@link Vitals}, exchanges reports, and carries out what {@link Succession} decides. It only
  * asks the core for transfers and drops messages, so it can't break safety. Used by the driver only, unless a method says otherwise.
  */
 final class DriverHealth {
-    private static final Logger LOG = LoggerFactory.getLogger(DriverHealth.class);
+    private static final Log LOG = Log.of(DriverHealth.class);
 
     /** How often the followers are asked while an administrator's request waits for them. */
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -64,7 +63,8 @@ final class DriverHealth {
     /** Whether the followers were last told of any finding. */
     private boolean hasSentFindings;
 
-    private boolean waitsForFollower; private boolean hasCopied;
+    private boolean waitsForFollower;
+    private boolean hasCopied;
 
     private volatile List<Health.Finding> ofOthers = List.of();
 
@@ -147,16 +147,19 @@ final class DriverHealth {
      * Whether this leader lags only because it has copied its store for a follower. A successor would have to begin that again, and the follower would
      * never catch up.
      */
-private boolean staysForCheckpoint() {
-hasCopied = followers.live().stream().anyMatch(follower -> follower.progress.mode().equals("SNAPSHOT"))
-&& (vitals.waitsForCheckpoint() || (hasCopied && vitals.isSlow() && !vitals.isStateHung()));
-return hasCopied && !vitals.hasCheckpointProblem();
-}
+    private boolean staysForCheckpoint() {
+        hasCopied = followers.live().stream()
+                        .anyMatch(follower -> follower.progress.mode().equals("SNAPSHOT"))
+                && (vitals.waitsForCheckpoint() || (hasCopied && vitals.isSlow() && !vitals.isStateHung()));
+        return hasCopied && !vitals.hasCheckpointProblem();
+    }
 
-/** Whether this member must pass its state to no other. */
-boolean withholdsSnapshots() { return isDiskStalled() || vitals.isOutvoted(); }
+    /** Whether this member must pass its state to no other. */
+    boolean withholdsSnapshots() {
+        return isDiskStalled() || vitals.isOutvoted();
+    }
 
-private void poll() {
+    private void poll() {
         polledNanos = time.tickedNanos();
         ofOthers = followers.findings();
         HealthReport report = report();

@@ -4,7 +4,6 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.health.HealthReport;
-import io.balsa.raft.health.Part;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,8 +30,8 @@ final class FollowerReports {
         boolean isCurrent;
 
         private int silentPeriods;
-        
-/** Whether only its log can be judged, since it or the transport knows no reports. */
+
+        /** Whether only its log can be judged, since it or the transport knows no reports. */
         boolean isMute() {
             return silentPeriods > MAX_SILENT_PERIODS;
         }
@@ -41,8 +39,8 @@ final class FollowerReports {
         /** Whether it is not disqualified, and its log and its state have reached an index. */
         boolean canServe(long index) {
             return progress.matchIndex() >= index
-                    && report.filter(known ->
-                                    known.appliedIndex() >= index && known.disqualification().isEmpty())
+                    && report.filter(known -> known.appliedIndex() >= index
+                                    && known.disqualification().isEmpty())
                             .isPresent();
         }
 

@@ -87,8 +87,10 @@ final class NodeHealth {
                     new ClientResponse.Answer(0, driver.health().report().encode()));
         }
         if (request instanceof ClientRequest.SnapshotPart && vitals.isOutvoted()) {
-return Optional.of(new ClientResponse.Unavailable("the state of node " + parts.self() + " differs from that of the majority; back up another member")); }
-if (!redirects()) {
+            return Optional.of(new ClientResponse.Unavailable("the state of node " + parts.self()
+                    + " differs from that of the majority; back up another member"));
+        }
+        if (!redirects()) {
             return Optional.empty();
         }
         if (request instanceof ClientRequest.Propose) {

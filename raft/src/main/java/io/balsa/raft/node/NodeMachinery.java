@@ -11,11 +11,9 @@ import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Checkpoints;
-import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LeaderHint;
@@ -25,7 +23,6 @@ import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +110,7 @@ final class NodeMachinery {
                 change -> activities.run(Part.LISTENER, false, () -> node.roleListener.onRoleChange(change)),
                 node.executor);
         watch = new DriverWatch(options.electionTimeout(), announcer::announce);
-        Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, new DataConditions(node));
+        Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, new NodeConditions(node));
         if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
             tasks.add(
                     slot("checkpoint", TaskKind.BULK),

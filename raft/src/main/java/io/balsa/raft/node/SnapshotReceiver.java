@@ -5,6 +5,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.Signal;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
-import io.balsa.raft.logging.Log;
 
 /**
  * Stores the parts of a leader's snapshot, answers which part comes next, and verifies the whole snapshot at the end. A complete snapshot

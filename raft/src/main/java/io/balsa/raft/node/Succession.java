@@ -50,12 +50,14 @@ final class Succession {
      */
     static Optional<NodeId> successorOfSick(Vitals own, boolean hasResigned, Collection<Follower> followers) {
         boolean lacksCheckpoints = own.hasCheckpointProblem();
-boolean isUnfit = own.isOutvoted() || own.blocksCommands();
+        boolean isUnfit = own.isOutvoted() || own.blocksCommands();
         boolean mustGo = own.isOutvoted() || lacksCheckpoints || own.isStuck();
         return voters(followers).stream()
                 .filter(Follower::keepsUp)
-                .filter(follower -> isUnfit || (lacksCheckpoints && follower.report.orElseThrow().problem().isEmpty())
-                                || own.isOutrunBy(follower.report.orElseThrow()))
+                .filter(follower -> isUnfit
+                        || (lacksCheckpoints
+                                && follower.report.orElseThrow().problem().isEmpty())
+                        || own.isOutrunBy(follower.report.orElseThrow()))
                 .filter(follower -> mustGo || !follower.report.orElseThrow().hasResigned())
                 .max(BY_FITNESS)
                 .or(() -> (isUnfit || mustGo) && !hasResigned ? bestMute(followers) : Optional.empty())

@@ -1,19 +1,18 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DiskState;
 import java.io.Flushable;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to make a checkpoint. The applier begins it, and another thread finishes it. A failure of the store ends only the attempt, even
  * an {@link Error}: a backup would cause it on one member after another. Used by one thread at a time.
  */
 final class CheckpointAttempt {
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointAttempt.class);
+    private static final Log LOG = Log.of(CheckpointAttempt.class);
 
     private final DiskState store;
     private final DiskSpace space;

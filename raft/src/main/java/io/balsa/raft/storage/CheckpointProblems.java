@@ -45,6 +45,10 @@ final class CheckpointProblems {
                 .or(() -> Optional.ofNullable(receiving));
     }
 
+    synchronized boolean isRunning() {
+        return isRunning;
+    }
+
     synchronized Optional<String> hung() {
         return isRunning && clock.nanoTime() - beganNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)
                 ? Optional.of("its checkpoint has not finished within " + timeoutSeconds

@@ -4,6 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
@@ -19,8 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots of a state on disk. A local snapshot is only a marker in an ordinary storage. It says that the store is durable up
@@ -30,7 +29,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     /** The start of a marker; the sessions of the group follow. */
     private static final byte[] MARKER = {-1, -1, -1, -1};
 
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointStorage.class);
+    private static final Log LOG = Log.of(CheckpointStorage.class);
 
     /** How often to ask for a snapshot again, and to check the disk that holds a checkpoint. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -104,6 +103,11 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     CheckpointProblems problems() {
         return problems;
+    }
+
+    @Override
+    public boolean isCheckpointing() {
+        return problems.isRunning();
     }
 
     @Override

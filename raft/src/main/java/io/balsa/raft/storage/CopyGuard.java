@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.DiskState;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a store that copies itself from filling the disk.
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * emptying the files that it writes, and fails the checkpoint when the store returns.
  */
 final class CopyGuard {
-    private static final Logger LOG = LoggerFactory.getLogger(CopyGuard.class);
+    private static final Log LOG = Log.of(CopyGuard.class);
     private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_BYTES_PER_NANO = 8;

@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.logging.Log;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import io.balsa.raft.logging.Log;
 
 /**
  * The directories of a state on disk, and the renames between them. Thread-safe.

@@ -3,6 +3,7 @@ package io.balsa.raft.verify;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.Divergence;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.BalsaVersion;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.Verifiable;
@@ -20,15 +21,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One member's side of verifications: computes at most one digest at a time, and remembers whether its state differs. Thread-safe. */
 public final class LocalReplica implements Divergence.Source {
     /** How long commands wait for a digest before it is cancelled. */
     public static final Duration MAX_HOLD = Duration.ofSeconds(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
+    private static final Log LOG = Log.of(LocalReplica.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Settings settings;

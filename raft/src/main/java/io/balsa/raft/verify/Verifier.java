@@ -3,6 +3,7 @@ package io.balsa.raft.verify;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -27,8 +28,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the verifications of one member. It passes calls to the leader, which runs one {@link Round} at a time for all of them, and passes the
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
 // Tasks catch their failures, and continuations only enqueue tasks or complete futures.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Verifier implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Verifier.class);
+    private static final Log LOG = Log.of(Verifier.class);
     private static final int MAX_CALLS = 16;
     private static final long TICK_MILLIS = 25;
     private static final Duration MAX_TIMEOUT = Duration.ofDays(7);

@@ -53,7 +53,9 @@ final class SickStates {
 
         @Override
         public Optional<Divergence> divergence() {
-            return Optional.of(new Divergence("it differs", member.group.members.stream().anyMatch(other -> !other.differs))).filter(any -> member.differs);
+            return Optional.of(new Divergence(
+                            "it differs", member.group.members.stream().anyMatch(other -> !other.differs)))
+                    .filter(any -> member.differs);
         }
 
         @Override
@@ -171,12 +173,12 @@ final class SickStates {
         private static final String FILE = "position";
         private final SickMember member;
         private final Path directory;
-private byte[] position;
+        private byte[] position;
 
         Store(SickMember member, Path directory) throws IOException {
             this.member = member;
             this.directory = directory;
-this.position = Files.exists(directory.resolve(FILE)) ? Files.readAllBytes(directory.resolve(FILE)) : null;
+            this.position = Files.exists(directory.resolve(FILE)) ? Files.readAllBytes(directory.resolve(FILE)) : null;
         }
 
         @Override
@@ -192,7 +194,9 @@ this.position = Files.exists(directory.resolve(FILE)) ? Files.readAllBytes(direc
         }
 
         @Override
-        public void sync() throws IOException { member.call(Site.SYNC); Files.write(directory.resolve(FILE), position);
+        public void sync() throws IOException {
+            member.call(Site.SYNC);
+            Files.write(directory.resolve(FILE), position);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.balsa.simulation;
 
-import io.balsa.raft.port.ClientRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.client.NotAppliedException;
@@ -9,6 +8,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.CompactionPolicy;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.simulation.SickGroup.Product;
@@ -159,36 +159,43 @@ class SimulatedSicknessTest {
     void aSleepingLeaderWhoseStateDiffersHandsOver() {
         SickGroup group = three(Product.HOST);
         SickMember sick = group.leader();
-        sick.differs = true; askAt(group, 0, () -> sick.node.submit(ClientRequest.SnapshotPart.FIRST));
+        sick.differs = true;
+        askAt(group, 0, () -> sick.node.submit(ClientRequest.SnapshotPart.FIRST));
         run(group, 3_000, () -> assertThat(group.leader()).isNotSameAs(sick));
         assertThat(group.leader().node.health().findingsOf(sick.id))
                 .singleElement()
                 .asString()
                 .contains("digest", "it differs");
-assertThat(responses).singleElement().asString().contains("back up another member"); }
+        assertThat(responses).singleElement().asString().contains("back up another member");
+    }
 
-@Test
-void aStateThatDiffersIsNotInstalledOnAnotherMember() {
-SickGroup group = new SickGroup(1, Product.MEMORY, 3, new CompactionPolicy(1_000, 1_000, 1));
-SickMember leader = group.leader();
-SickMember late = group.follower();
-late.isCutOff = true;
-group.every(100, 0, 3_000, group::write);
-group.at(4_000, () -> { group.members.forEach(member -> member.isCutOff = member != leader && member != late); leader.differs = true; });
-run(group, 20_000, () -> assertThat(late.node.status().snapshotIndex()).isZero());
-}
+    @Test
+    void aStateThatDiffersIsNotInstalledOnAnotherMember() {
+        SickGroup group = new SickGroup(1, Product.MEMORY, 3, new CompactionPolicy(1_000, 1_000, 1));
+        SickMember leader = group.leader();
+        SickMember late = group.follower();
+        late.isCutOff = true;
+        group.every(100, 0, 3_000, group::write);
+        group.at(4_000, () -> {
+            group.members.forEach(member -> member.isCutOff = member != leader && member != late);
+            leader.differs = true;
+        });
+        run(group, 20_000, () -> assertThat(late.node.status().snapshotIndex()).isZero());
+    }
 
-@Test
-void aLeaderFinishesASlowCheckpointForAFollower() {
-SickGroup group = new SickGroup(1, Product.DISK, 3, new CompactionPolicy(1_000, 1_000, 1));
-SickMember late = group.follower();
-late.isCutOff = true;
-group.members.forEach(member -> member.sicken(Site.CHECKPOINT, 12_000));
-group.every(200, 0, 30_000, group::write);
-group.at(3_000, () -> late.isCutOff = false);
-run(group, 35_000, () -> group.requireServiceFrom(20_000));
-assertThat(group.members.stream().mapToInt(member -> member.sickCalls).sum()).isEqualTo(1);
-assertThat(late.node.status().lastApplied()).isEqualTo(group.leader().node.status().commitIndex());
+    @Test
+    void aLeaderFinishesASlowCheckpointForAFollower() {
+        SickGroup group = new SickGroup(1, Product.DISK, 3, new CompactionPolicy(1_000, 1_000, 1));
+        SickMember late = group.follower();
+        late.isCutOff = true;
+        group.members.forEach(member -> member.sicken(Site.CHECKPOINT, 12_000));
+        group.every(200, 0, 30_000, group::write);
+        group.at(3_000, () -> late.isCutOff = false);
+        run(group, 35_000, () -> group.requireServiceFrom(20_000));
+        assertThat(group.members.stream().mapToInt(member -> member.sickCalls).sum())
+                .isEqualTo(1);
+        assertThat(late.node.status().lastApplied())
+                .isEqualTo(group.leader().node.status().commitIndex());
     }
 
     @Test

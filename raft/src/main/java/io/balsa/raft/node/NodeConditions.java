@@ -4,16 +4,17 @@ import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.hosted.Divergence;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What verifications and checkpoints have found out about a node's data. Thread-safe. */
-final class DataConditions implements Vitals.Conditions {
+/** What verifications and checkpoints have found out about a node's data, and whether its log output works. Thread-safe. */
+final class NodeConditions implements Vitals.Conditions {
     private final NodeDescription node;
 
-    DataConditions(NodeDescription node) {
+    NodeConditions(NodeDescription node) {
         this.node = node;
     }
 
@@ -28,8 +29,19 @@ final class DataConditions implements Vitals.Conditions {
     @Override
     public List<Health.Finding> findings() {
         List<Health.Finding> found = new ArrayList<>();
-        divergence().ifPresent(differs -> found.add(Part.DIGEST.finding(node.id, true, "has failed a verification: " + differs.problem())));
-        checkpoints().flatMap(Checkpoints::checkpointProblem).ifPresent(problem -> found.add(Part.CHECKPOINT.finding(node.id, true, "has a problem: " + problem)));
+        divergence()
+                .ifPresent(differs -> found.add(
+                        Part.DIGEST.finding(node.id, true, "has failed a verification: " + differs.problem())));
+        checkpoints()
+                .flatMap(Checkpoints::checkpointProblem)
+                .ifPresent(problem -> found.add(Part.CHECKPOINT.finding(node.id, true, "has a problem: " + problem)));
+        if (Log.blockedNanos() >= Vitals.toleranceNanos(node.options.electionTimeout())) {
+            found.add(Part.OUTPUT.finding(
+                    node.id,
+                    false,
+                    "can't write its log output, and has dropped " + Log.droppedLines()
+                            + " lines: check the appender, or the process that reads the output"));
+        }
         return found;
     }
 

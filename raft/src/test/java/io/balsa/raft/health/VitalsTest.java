@@ -1,0 +1,58 @@
+package io.balsa.raft.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.core.NodeId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The verdicts that need several busy members, or a validator. The simulator has the others. */
+class VitalsTest {
+    private static final long MILLI = 1_000_000;
+
+    private final Activities activities = new Activities();
+    private final Vitals vitals = new Vitals(NodeId.of("n1"), Duration.ofMillis(500), activities, List::of);
+
+    private static HealthReport follower(long lagMillis, int busyPercent, boolean isSlow) {
+        return new HealthReport(0, 0, lagMillis * MILLI, busyPercent, isSlow, false, false, List.of());
+    }
+
+    /** An entry arrives each millisecond for 10 s, and waits this long. */
+    private void run(long lagMillis, HealthReport peer) {
+        for (long now = 1; now <= 10_000; now++) {
+            vitals.state.observe(now, Math.max(0, now - lagMillis), now * MILLI);
+            if (now * MILLI % Vitals.PERIOD_NANOS == 0) {
+                vitals.sample(new Vitals.Period(Vitals.PERIOD_NANOS, true, false, false), List.of(peer));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 20, 10, true", "1000, 20, 90, false", "1000, 200, 10, false", "40, 0, 1, false"})
+    void aMemberIsSlowOnlyBesideOneThatIsMuchFasterAndHasTimeToSpare(long own, long other, int busyPercent, boolean isSlow) {
+        run(own, follower(other, busyPercent, false));
+        assertThat(vitals.isSlow()).isEqualTo(isSlow);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 2000, false, true", "1000, 1200, false, false", "1000, 2000, true, false", "10, 2000, false, false"})
+    void onlyASaturatedLeaderWaitsAndOnlyForAFollowerThatIsNearlyAsFast(long own, long other, boolean isSlow, boolean waits) {
+        HealthReport follower = follower(other, 100, isSlow);
+        run(own, follower);
+        assertThat(vitals.shouldWaitFor(follower)).isEqualTo(waits);
+    }
+
+    @Test
+    void aValidatorThatIsAlwaysBusyIsNamedButCausesNoElection() {
+        for (int i = 0; i < 100; i++) {
+            activities.run(Part.VALIDATOR, true, () -> activities.pass(100 * MILLI));
+        }
+        assertThat(vitals.findings()).singleElement().matches(Part.VALIDATOR::isNamedBy);
+        assertThat(vitals.blocksCommands()).isFalse();
+        activities.pass(100 * MILLI);
+        assertThat(vitals.findings()).isEmpty();
+    }
+}

@@ -98,7 +98,10 @@ record Replica<M>(
         if (!(current instanceof Verifiable verifiable)) {
             return Optional.empty();
         }
-        return Optional.of(store.isEmpty() ? verifiable : new StoreDigest<>(verifiable, store.get()));
+        return Optional.of(
+                machine instanceof DiskMachine<?> disk
+                        ? new StoreDigest<>(disk.allowsConcurrentReads(), store.orElseThrow())
+                        : verifiable);
     }
 
     Optional<HostedMachine> disk() {

@@ -8,27 +8,39 @@ import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
+import io.balsa.raft.storage.DivergenceFile;
+import io.balsa.raft.verify.LocalReplica;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Digests that are slow, hang or fail on all members at once. The server's {@code VerifyCommandTest} has the replicas that differ. */
 @Tag("slow")
 class GroupVerificationTest extends GroupFixture {
     private final Members members = new Members("n1", "n2", "n3");
     private final AtomicInteger digests = new AtomicInteger();
+    private volatile boolean isConcurrent;
     private volatile Verifiable fault = digest -> {};
 
     private final class Store extends WordStore implements Verifiable {
         Store(Path directory) throws IOException {
             super(directory);
+        }
+
+        @Override
+        public boolean isConcurrent() {
+            return isConcurrent;
         }
 
         @Override
@@ -77,7 +89,98 @@ class GroupVerificationTest extends GroupFixture {
     }
 
     @Test
-    void aDigestThatThrowsOrHangsStopsNobody() throws Exception {
+    void noCommandRunsBesideAHungDigestOfAStateThatIsNotConcurrent() throws Exception {
+        CountDownLatch gate = newGate();
+        fault = digest -> gate.await();
+        RaftGroup<Store> leader = leaderOf(startAll(0));
+        assertNotCompared(leader, "call resumeCommands()");
+        CompletableFuture<byte[]> held = leader.propose(command("tea"));
+
+        assertThat(held).failsWithin(LocalReplica.MAX_HOLD.multipliedBy(2));
+        gate.countDown();
+        get(held);
+    }
+
+    @Test
+    void anOutvotedLeaderHandsOverAndTheCallStillReturns() throws Exception {
+        List<RaftGroup<Store>> all = startAll(0);
+        RaftGroup<Store> leader = leaderOf(all);
+        get(leader.read(store -> store.words.add("corrupt")));
+        // A slow disk keeps the round open during the handover.
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        open.add(0, () -> disk.complete(null));
+        ((Executor) ReflectionSupport.tryToReadFieldValue(LocalReplica.class.getDeclaredField("WRITER"), null)
+                        .get())
+                .execute(disk::join);
+        for (RaftGroup<Store> member : all) {
+            Files.writeString(divergenceFile(member), "stale");
+        }
+        List<CompletableFuture<Verification>> calls =
+                all.stream().map(member -> member.verify(TIMEOUT)).toList();
+        await(() -> leader.leader().filter(id -> !id.equals(leader.id())).isPresent());
+        disk.complete(null);
+
+        for (CompletableFuture<Verification> call : calls) {
+            assertThat(get(call).differing()).containsExactly(leader.id());
+        }
+        await(() -> all.stream()
+                .allMatch(member -> member.equals(leader)
+                        ? DivergenceFile.load(divergenceFile(member).getParent())
+                                .orElseThrow()
+                                .problem()
+                                .contains("differs from the majority")
+                        : Files.notExists(divergenceFile(member))));
+    }
+
+    private Path divergenceFile(RaftGroup<?> member) {
+        return data.resolve(member.id().name()).resolve("diverged");
+    }
+
+    @Test
+    void theGroupsOfAHostTakeTurnsOnSharedThreads() throws Exception {
+        CountDownLatch gate = newGate();
+        fault = digest -> {
+            digest.resumeCommands();
+            gate.await();
+        };
+        RaftGroups host = RaftGroups.builder("n1")
+                .member("n1", members.addresses.get("n1"))
+                .dataDirectory(data)
+                .requestTimeout(TIMEOUT)
+                .eachGroup(group -> group.diskState(Store::new))
+                .open();
+        open.add(host);
+        List<RaftGroup<Store>> groups = new ArrayList<>();
+        for (String name : List.of("a", "b", "c", "d", "e", "f")) {
+            get(host.create(name, List.of("n1")));
+            await(() ->
+                    host.group(name, Store.class).filter(RaftGroup::isLeader).isPresent());
+            groups.add(host.group(name, Store.class).orElseThrow());
+        }
+        List<CompletableFuture<Verification>> calls =
+                groups.stream().skip(1).map(group -> group.verify(TIMEOUT)).toList();
+        await(() -> digests.get() >= 2);
+        assertThatThrownBy(() -> get(groups.get(0).verify(Duration.ofMillis(300))))
+                .hasMessageContaining("longer timeout");
+        assertThat(digests).hasValue(2);
+        gate.countDown();
+
+        for (CompletableFuture<Verification> call : calls) {
+            assertThat(get(call).isConsistent()).isTrue();
+        }
+        assertThat(verifyThreads()).isLessThanOrEqualTo(2);
+        await(() -> verifyThreads() == 0);
+    }
+
+    private static long verifyThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("balsa-verify"))
+                .count();
+    }
+
+    @Test
+    void aDigestThatThrowsOrHangsStopsNoConcurrentStore() throws Exception {
+        isConcurrent = true;
         List<RaftGroup<Store>> all = startAll(0);
         fault = digest -> {
             throw new StackOverflowError("planted");

@@ -187,6 +187,8 @@ class RightsOfCommandsTest {
         try (StateClient application = node.withoutSession(SessionOptions.defaults())) {
             Users users = application.users();
             users.add("root", Optional.of("secret"), Set.of(Users.ADMIN), false);
+            String token = users.addToken("root", Optional.empty()).text();
+            Files.writeString(folder.resolve("root"), token);
             for (String rights : distinctRights()) {
                 String name = "not-" + rights.replace(' ', '-');
                 users.addRole(name, allBut(rights));
@@ -252,6 +254,12 @@ class RightsOfCommandsTest {
                 .forEach(arguments::add);
         EVENTS.clear();
         return Cli.run(arguments);
+    }
+
+    @Test
+    void anAdministratorMayVerify() {
+        String token = folder.resolve("root").toString();
+        assertThat(run("verify", "--token-file", token).succeeded()).containsPattern("n1 +agrees");
     }
 
     static Set<String> remoteCommands() {

@@ -235,12 +235,6 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
         }
     }
 
-    /** False: the cut is quick, and must not overlap with an entry. */
-    @Override
-    public boolean isDigestAbandonable() {
-        return false;
-    }
-
     @Override
     public void restore(InputStream input) throws IOException {
         // Drops the old state first, so that the heap never holds both.

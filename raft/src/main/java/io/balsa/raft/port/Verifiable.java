@@ -12,18 +12,11 @@ public interface Verifiable {
      * <p>All members call this at the same log index, on a dedicated thread that sees the effects of all earlier calls. Commands wait until it
      * returns or calls {@link Digest#resumeCommands}. So a large state opens a point-in-time view, resumes the commands, and then reads the view.
      *
-     * <p>If commands have waited for one second, the digest is cancelled. One second later they resume even if this method is still running. A
-     * store is not closed while it runs. With {@code quickState}, both limits are 100 ms.
+     * <p>If commands have waited for one second (100 ms with {@code quickState}), the digest is cancelled. One that still does not return holds up
+     * its member like a command that hangs; only a {@linkplain DiskState#isConcurrent concurrent} store resumes beside it, after the same time
+     * again. A store is not closed while this method runs.
      */
     void digest(Digest digest) throws Exception;
-
-    /**
-     * Whether commands may resume beside a cancelled {@link #digest} that has not returned. Default: true. Return false if a concurrent read could
-     * corrupt the state; a digest that hangs then stops the commands of its member.
-     */
-    default boolean isDigestAbandonable() {
-        return true;
-    }
 
     /** A hash of records that does not depend on their order. For the thread that runs {@link Verifiable#digest}. */
     interface Digest {

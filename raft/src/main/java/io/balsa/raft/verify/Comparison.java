@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Decides from the members' digests who differs. Only digests of one index and one version are compared: those that most members have. */
+/** Decides from the members' digests who differs. Only digests of one index and one version are compared: those that most voters have. */
 final class Comparison {
     /** What digests must have in common. */
     record Basis(long index, String version) {}
@@ -23,12 +23,16 @@ final class Comparison {
 
     /** @param others the members that have no digest */
     static Verification of(List<NodeId> voters, List<Sample> samples, List<Member> others) {
-        List<Sample> compared = largestGroup(samples, Sample::basis);
-        List<Sample> leading = largestGroup(
-                compared.stream()
+        List<Sample> votes = largestGroup(
+                samples.stream()
                         .filter(sample -> voters.contains(sample.member()))
                         .toList(),
-                Sample::digest);
+                Sample::basis);
+        List<Sample> deciding = votes.isEmpty() ? samples : votes;
+        List<Sample> compared = samples.stream()
+                .filter(sample -> sample.basis().equals(deciding.get(0).basis()))
+                .toList();
+        List<Sample> leading = largestGroup(votes, Sample::digest);
         List<Sample> majority = leading.size() > voters.size() / 2 ? leading : List.of();
         List<Member> members = new ArrayList<>(others);
         samples.forEach(sample -> members.add(judge(sample, compared, majority)));

@@ -49,9 +49,8 @@ final class DigestRun implements Verifiable.Digest {
     void run(long markerIndex, Verifiable state, Duration maxHold, String threadName) {
         long beganNanos = System.nanoTime();
         index = markerIndex;
-        boolean isAbandonable;
+        boolean isAbandonable = state instanceof StoreDigest<?> store && store.isConcurrent();
         try {
-            isAbandonable = state.isDigestAbandonable();
             start(state, threadName);
         } catch (RuntimeException | OutOfMemoryError failure) {
             cancel("its digest failed to start: " + failure);

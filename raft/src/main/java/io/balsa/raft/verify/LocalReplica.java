@@ -16,9 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -30,11 +33,12 @@ public final class LocalReplica implements Divergence.Source {
     private static final Log LOG = Log.of(LocalReplica.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Writes the files of the whole process, so that a disk that hangs delays no timeout. Queues at most one write per replica. */
+    private static final ThreadPoolExecutor WRITER = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("balsa-verify-writer"));
+
     private final Settings settings;
     private final Supplier<Optional<Verifiable>> state;
-
-    /** Writes the file, so that a disk that hangs delays no timeout. Only the latest write needs to wait. */
-    private final ThreadPoolExecutor writer;
 
     private volatile Optional<Divergence> divergence;
     private volatile long savedRound;
@@ -42,12 +46,17 @@ public final class LocalReplica implements Divergence.Source {
     /** Null before the first round. */
     private volatile DigestRun run;
 
+    /** The latest write; null before the first. */
+    private volatile FutureTask<Void> write;
+
     // Guarded by this.
     private long polledNanos;
     private long judgedRound;
     private boolean isClosed;
 
     /**
+     * Describes the member.
+     *
      * @param id the member in the names of threads
      * @param name the member in the log
      * @param directory its data directory, if it has one
@@ -57,19 +66,15 @@ public final class LocalReplica implements Divergence.Source {
     public record Settings(
             NodeId id, String name, Optional<Path> directory, String version, Duration maxHold, String wayOut) {}
 
-    /** @param state the current state; empty if it has no digest. Called on any thread */
+    /**
+     * Loads the result of earlier verifications.
+     *
+     * @param state the current state; empty if it has no digest. Called on any thread, and must not block
+     */
     public LocalReplica(Settings settings, Supplier<Optional<Verifiable>> state) {
         this.settings = settings;
         this.state = state;
         this.divergence = settings.directory().flatMap(DivergenceFile::load);
-        this.writer = new ThreadPoolExecutor(
-                0,
-                1,
-                1,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(1),
-                DaemonThreads.named("balsa-verify-" + settings.id()),
-                new ThreadPoolExecutor.DiscardOldestPolicy());
     }
 
     /** This build, for {@link Settings#version}. */
@@ -163,13 +168,15 @@ public final class LocalReplica implements Divergence.Source {
 
     /** Takes the result of a round, and returns whether it is saved. */
     synchronized boolean record(long round, NodeId self, Verification result) {
-        if (judgedRound != round && run != null && run.round == round) {
+        if (!isClosed && judgedRound != round && run != null && run.round == round) {
             judgedRound = round;
             run.cancel("the verification has ended");
             result.members().stream()
                     .filter(member -> member.id().equals(self))
                     .forEach(own -> judge(own, result.index()));
-            writer.execute(() -> save(round));
+            WRITER.remove(write);
+            write = new FutureTask<>(() -> save(round), null);
+            WRITER.execute(write);
         }
         return savedRound == round;
     }
@@ -195,7 +202,7 @@ public final class LocalReplica implements Divergence.Source {
             if (settings.directory().isPresent()) {
                 DivergenceFile.save(settings.directory().get(), divergence);
             }
-        } catch (IOException failure) {
+        } catch (IOException | RuntimeException failure) {
             LOG.warn(
                     "{} can't save the result of a verification; verify again after its next restart",
                     settings.name(),
@@ -221,11 +228,19 @@ public final class LocalReplica implements Divergence.Source {
             isClosed = true;
             cancel("it is stopping");
         }
-        writer.shutdown();
         try {
-            boolean unused = writer.awaitTermination(Round.SILENCE_NANOS, TimeUnit.NANOSECONDS);
+            if (write != null) {
+                write.get(Round.SILENCE_NANOS, TimeUnit.NANOSECONDS);
+            }
+        } catch (ExecutionException | TimeoutException failure) {
+            LOG.warn(
+                    "{} stops before it has saved the result of a verification; verify again",
+                    settings.name(),
+                    failure);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        // The directory may have another owner by the time a queued write runs.
+        WRITER.remove(write);
     }
 }

@@ -8,9 +8,10 @@ import java.util.function.Predicate;
 /**
  * Keeps a store open while its digest runs.
  *
+ * @param isConcurrent whether commands may resume beside a digest that hangs
  * @param whileOpen runs an action on the store; returns false if it is closed
  */
-public record StoreDigest<S>(Verifiable store, Predicate<Consumer<S>> whileOpen) implements Verifiable {
+public record StoreDigest<S>(boolean isConcurrent, Predicate<Consumer<S>> whileOpen) implements Verifiable {
     @Override
     public void digest(Digest digest) throws Exception {
         AtomicReference<Exception> failure = new AtomicReference<>();
@@ -26,10 +27,5 @@ public record StoreDigest<S>(Verifiable store, Predicate<Consumer<S>> whileOpen)
         } else if (failure.get() != null) {
             throw failure.get();
         }
-    }
-
-    @Override
-    public boolean isDigestAbandonable() {
-        return store.isDigestAbandonable();
     }
 }

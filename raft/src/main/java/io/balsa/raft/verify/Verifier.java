@@ -17,30 +17,47 @@ import io.balsa.raft.verify.VerifyMessage.Kind;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /**
  * Runs the verifications of one member. It passes calls to the leader, which runs one {@link Round} at a time for all of them, and passes the
- * leader's requests to the {@link LocalReplica}. Its state belongs to one thread, which never blocks and exits when it is idle. Thread-safe.
+ * leader's requests to the {@link LocalReplica}. The state of all verifiers belongs to one thread, which never blocks and exits when it is idle.
+ * Thread-safe.
  */
 // Tasks catch their failures, and continuations only enqueue tasks or complete futures.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Verifier implements AutoCloseable {
     private static final Log LOG = Log.of(Verifier.class);
     private static final int MAX_CALLS = 16;
-    private static final long TICK_MILLIS = 25;
+    private static final int MAX_ROUNDS_PER_HOST = 2;
+    private static final long MIN_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration MAX_TIMEOUT = Duration.ofDays(7);
     private static final String CLOSED = "the node was closed";
+
+    /** The leaders that run a round or wait for their turn, in order of arrival. */
+    private static final Set<Verifier> QUEUE = new LinkedHashSet<>();
+
+    private static final ScheduledThreadPoolExecutor LOOP =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("balsa-verify"));
+
+    static {
+        LOOP.setKeepAliveTime(1, TimeUnit.SECONDS);
+        LOOP.allowCoreThreadTimeOut(true);
+    }
 
     /** The commands that fix the index of a round. */
     public interface Markers {
@@ -61,14 +78,18 @@ public final class Verifier implements AutoCloseable {
         }
     }
 
+    private record Waiter(NodeId member, long deadlineNanos, long heardNanos) {}
+
     private final RaftNode node;
     private final CompletableFuture<Void> halted;
     private final LocalReplica replica;
     private final MemberMessages messages;
     private final String topic;
     private final Markers markers;
-    private final ScheduledThreadPoolExecutor loop;
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+
+    /** The calls that wait for the next round. */
+    private final Map<Long, Waiter> waiting = new HashMap<>();
 
     /** The calls that share the current round, with their members. */
     private final Map<Long, NodeId> callers = new HashMap<>();
@@ -81,7 +102,12 @@ public final class Verifier implements AutoCloseable {
 
     private CompletableFuture<ClientResponse> appended;
     private long calledNanos;
-    private boolean isTicking;
+    private long backoffBeganNanos = System.nanoTime();
+    private volatile boolean wasUsed;
+    private volatile boolean isClosed;
+
+    /** Null while idle. */
+    private ScheduledFuture<?> nextTick;
 
     private Verifier(RaftNode node, LocalReplica replica, MemberMessages messages, String group, Markers markers) {
         this.node = node;
@@ -90,11 +116,6 @@ public final class Verifier implements AutoCloseable {
         this.messages = messages;
         this.topic = "verify/" + group;
         this.markers = markers;
-        this.loop = new ScheduledThreadPoolExecutor(
-                1, DaemonThreads.named("balsa-verify-" + node.id()), new ThreadPoolExecutor.DiscardPolicy());
-        loop.setKeepAliveTime(10, TimeUnit.SECONDS);
-        loop.allowCoreThreadTimeOut(true);
-        loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Close the result before the node. */
@@ -140,7 +161,7 @@ public final class Verifier implements AutoCloseable {
     private synchronized CompletableFuture<Verification> call(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout must be positive, not " + timeout);
-        } else if (loop.isShutdown()) {
+        } else if (isClosed) {
             return CompletableFuture.failedFuture(new NotAppliedException(CLOSED));
         } else if (calls.size() >= MAX_CALLS) {
             return CompletableFuture.failedFuture(
@@ -148,44 +169,65 @@ public final class Verifier implements AutoCloseable {
         }
         Call call = new Call(timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT);
         calls.put(new SecureRandom().nextLong(), call);
-        execute(this::keepTicking);
+        execute(this::resetBackoff);
         return call.result;
     }
 
     private void execute(Runnable task) {
+        wasUsed = true;
         schedule(task, 0);
     }
 
-    private void schedule(Runnable task, long delayMillis) {
-        loop.schedule(
+    private ScheduledFuture<?> schedule(Runnable task, long delayNanos) {
+        return LOOP.schedule(
                 () -> {
                     try {
-                        task.run();
+                        if (!isClosed) {
+                            task.run();
+                        }
                     } catch (RuntimeException | Error failure) {
-                        round = null;
+                        endTurn();
                         calls.keySet().forEach(id -> fail(id, "the verification failed with " + failure));
                         LOG.warn("node {}: a verification failed", node.id(), failure);
                     }
                 },
-                delayMillis,
-                TimeUnit.MILLISECONDS);
+                delayNanos,
+                TimeUnit.NANOSECONDS);
+    }
+
+    private void resetBackoff() {
+        backoffBeganNanos = System.nanoTime();
+        if (nextTick != null && nextTick.getDelay(TimeUnit.NANOSECONDS) > MIN_TICK_NANOS) {
+            nextTick.cancel(false);
+            nextTick = null;
+        }
+        keepTicking();
     }
 
     private void keepTicking() {
-        if (!isTicking) {
-            schedule(this::tick, TICK_MILLIS);
-            isTicking = true;
+        if (nextTick == null) {
+            long now = System.nanoTime();
+            long delayNanos = calls.values().stream()
+                    .mapToLong(call -> call.deadlineNanos - now)
+                    .reduce(backoffNanos(now - backoffBeganNanos, round != null), Math::min);
+            nextTick = schedule(this::tick, delayNanos);
         }
     }
 
+    /** A round backs off slowly, since its last steps must fit in a quarter of its timeout. */
+    static long backoffNanos(long elapsedNanos, boolean runsRound) {
+        return Math.max(MIN_TICK_NANOS, Math.min(MAX_TICK_NANOS, runsRound ? elapsedNanos / 16 : elapsedNanos));
+    }
+
     private void tick() {
-        isTicking = false;
+        nextTick = null;
         long now = System.nanoTime();
         calls.forEach((id, call) -> retry(id, call, now));
         if (round != null) {
             lead(now);
         }
-        if (replica.expire(now) || round != null || !calls.isEmpty()) {
+        admit();
+        if (replica.expire(now) || QUEUE.contains(this) || !calls.isEmpty()) {
             keepTicking();
         }
     }
@@ -249,10 +291,30 @@ public final class Verifier implements AutoCloseable {
         if (responses.containsKey(call.id())) {
             send(responses.get(call.id()));
         } else if (isLeader()) {
-            if (round == null) {
+            if (callers.containsKey(call.id())) {
+                calledNanos = now;
+            } else {
+                waiting.put(call.id(), new Waiter(call.from(), now + call.number(), now));
+                admit();
+            }
+            send(call.reply(Kind.ACCEPTED, ""));
+        }
+    }
+
+    /** Lets the waiting calls join a round, and starts one if it is this group's turn. */
+    private void admit() {
+        long now = System.nanoTime();
+        waiting.values()
+                .removeIf(call -> !isLeader()
+                        || now - call.deadlineNanos() >= 0
+                        || now - call.heardNanos() > Round.SILENCE_NANOS);
+        if (round == null && waiting.isEmpty()) {
+            endTurn();
+        } else if (round == null) {
+            QUEUE.add(this);
+            if (firstOfHost().anyMatch(this::equals)) {
                 long id = new SecureRandom().nextLong();
                 byte[] marker = markers.create(id);
-                callers.clear();
                 appended = new CompletableFuture<>();
                 round = new Round(
                         id,
@@ -262,12 +324,28 @@ public final class Verifier implements AutoCloseable {
                         this::send,
                         () -> appended = markers.append(marker),
                         now);
+                resetBackoff();
             }
-            if (callers.containsKey(call.id()) || round.join(now + call.number())) {
-                callers.put(call.id(), call.from());
+        }
+        waiting.forEach((id, call) -> {
+            if (round != null && round.join(call.deadlineNanos())) {
+                callers.put(id, call.member());
                 calledNanos = now;
             }
-            send(call.reply(Kind.ACCEPTED, ""));
+        });
+        waiting.keySet().removeAll(callers.keySet());
+    }
+
+    /** The groups of this host whose turn it is. The groups of a host share its messages. */
+    private Stream<Verifier> firstOfHost() {
+        return QUEUE.stream().filter(other -> other.messages.equals(messages)).limit(MAX_ROUNDS_PER_HOST);
+    }
+
+    private void endTurn() {
+        round = null;
+        callers.clear();
+        if (QUEUE.remove(this)) {
+            firstOfHost().forEach(next -> next.execute(next::admit));
         }
     }
 
@@ -282,16 +360,16 @@ public final class Verifier implements AutoCloseable {
         if (isWanted && (response == null || response instanceof ClientResponse.Applied)) {
             round.tick(now).ifPresent(result -> finish(Kind.RESULT, "", result));
         } else {
-            round = null;
+            endTurn();
         }
     }
 
     private void finish(Kind kind, String text, byte[] data) {
-        round = null;
         responses.clear();
         callers.forEach(
                 (id, member) -> responses.put(id, new VerifyMessage(kind, node.id(), member, id, 0, text, data)));
         responses.values().forEach(this::send);
+        endTurn();
     }
 
     private boolean send(VerifyMessage message) {
@@ -326,7 +404,11 @@ public final class Verifier implements AutoCloseable {
     public void close() {
         messages.end(topic);
         synchronized (this) {
-            loop.shutdown();
+            isClosed = true;
+        }
+        // A node that was never verified starts no thread.
+        if (wasUsed) {
+            LOOP.execute(this::endTurn);
         }
         calls.keySet().forEach(id -> fail(id, CLOSED));
         replica.close();

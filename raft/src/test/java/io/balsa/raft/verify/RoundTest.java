@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,6 +45,8 @@ class RoundTest {
         "otherVersion a a, NOT_COMPARED AGREES AGREES",
         "a fails fails, NOT_COMPARED NOT_COMPARED NOT_COMPARED",
         "a a b b, DIFFERS AGREES AGREES DIFFERS",
+        "otherVersion a a otherVersion, NOT_COMPARED NOT_COMPARED AGREES AGREES",
+        "fails fails fails a, NOT_COMPARED NOT_COMPARED NOT_COMPARED NOT_COMPARED",
         "a b c c, NO_MAJORITY NO_MAJORITY NO_MAJORITY NO_MAJORITY"
     })
     void judges(String members, String statuses) {
@@ -52,6 +55,14 @@ class RoundTest {
         assertThat(result.members()).map(member -> member.status().name()).containsExactly(statuses.split(" ", -1));
         assertThat(recorded).containsAll(result.differing());
         assertThat(markers).isEqualTo(1);
+    }
+
+    @Test
+    void pollsBackOffButNeverLookLikeSilence() {
+        for (boolean runsRound : List.of(true, false)) {
+            assertThat(Verifier.backoffNanos(TIMEOUT_NANOS, runsRound))
+                    .isBetween(10 * Verifier.backoffNanos(0, runsRound), Round.SILENCE_NANOS / 5);
+        }
     }
 
     private Verification run(List<String> behaviors) {

@@ -41,7 +41,7 @@ final class CheckpointRequests {
     private final Signal wakeup;
     private final Map<NodeId, Requested> waiting = new TreeMap<>();
 
-    /** A follower that rejects every checkpoint must not keep the leader's store busy. */
+    /** A follower that rejects or ignores every checkpoint must not keep the leader's store busy. */
     private final Map<NodeId, Backoff> backoffs = new TreeMap<>();
 
     CheckpointRequests(Checkpoints checkpoints, Signal wakeup) {
@@ -77,11 +77,15 @@ final class CheckpointRequests {
                 .toList();
     }
 
-    /** @param blamesSender whether the follower has rejected the checkpoints of no other member */
-    void rejectedBy(NodeId follower, boolean blamesSender, long nowNanos) {
+    void backOff(NodeId follower, long nowNanos) {
         Backoff last = backoffs.get(follower);
         long nanos = last == null ? MIN_BACKOFF_NANOS : Math.min(MAX_BACKOFF_NANOS, 4 * last.nanos());
         backoffs.put(follower, new Backoff(nowNanos, nanos));
+    }
+
+    /** @param blamesSender see {@link CheckpointBlame} */
+    void rejectedBy(NodeId follower, boolean blamesSender, long nowNanos) {
+        backOff(follower, nowNanos);
         if (blamesSender) {
             checkpoints.rejectedBy(follower);
         }

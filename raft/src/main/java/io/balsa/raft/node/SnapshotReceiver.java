@@ -2,10 +2,10 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Message;
-import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.Signal;
@@ -22,8 +22,8 @@ final class SnapshotReceiver implements AutoCloseable {
     /** In place of an offset: the store can't use the checkpoint. Earlier versions ignore an offset beyond the end. */
     static final long REJECTED = Long.MAX_VALUE;
 
-    /** The same after it has rejected that of another member. The fault is then probably its own, and no further leader should hand over. */
-    static final long REJECTED_AGAIN = REJECTED - 1;
+    /** The same, if the leader should not hand over; see {@link CheckpointBlame}. */
+    static final long REJECTED_WITHOUT_BLAME = REJECTED - 1;
 
     private static final Log LOG = Log.of(SnapshotReceiver.class);
 
@@ -38,14 +38,15 @@ final class SnapshotReceiver implements AutoCloseable {
 
     private record Validation(Message.InstallSnapshot lastPart, CompletableFuture<Boolean> isValid) {}
 
-    /** The sender of the first checkpoint that was rejected since one was accepted; null if there is none. */
-    private NodeId blamed;
+    private final CheckpointBlame blame;
+    private boolean blamesSender;
 
     /** The checkpoint that was rejected, until another transfer begins. */
     private SnapshotDescription rejected;
 
     /** @param wakeup signalled when {@link #poll} has a result */
-    SnapshotReceiver(SnapshotStorage storage, Signal wakeup) {
+    SnapshotReceiver(SnapshotStorage storage, Clock clock, Signal wakeup) {
+        this.blame = new CheckpointBlame(clock);
         this.storage = storage;
         this.wakeup = wakeup;
     }
@@ -120,16 +121,16 @@ final class SnapshotReceiver implements AutoCloseable {
         boolean isPublished = validation.isValid().join() && receiving.publish();
         close();
         if (isPublished) {
-            blamed = null;
+            blame.accepted();
             return new Input.SnapshotReceived(part.snapshot().metadata());
         }
-        blamed = blamed == null ? part.from() : blamed;
+        blamesSender = blame.rejected(part.from());
         rejected = part.snapshot();
         return rejection(part);
     }
 
     private Input rejection(Message.InstallSnapshot part) {
-        return stored(part, blamed.equals(part.from()) ? REJECTED : REJECTED_AGAIN);
+        return stored(part, blamesSender ? REJECTED : REJECTED_WITHOUT_BLAME);
     }
 
     private static Input stored(Message.InstallSnapshot part, long nextOffset) {

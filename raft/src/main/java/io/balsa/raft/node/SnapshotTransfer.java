@@ -141,7 +141,7 @@ final class SnapshotTransfer implements Task {
         this.partBytes =
                 (int) Math.max(1, Math.min(MAX_PART_BYTES, options.maxSnapshotBytesPerSecond() / MIN_PARTS_PER_SECOND));
         this.rateLimit = new RateLimit(options.maxSnapshotBytesPerSecond(), clock.nanoTime());
-        this.receiver = new SnapshotReceiver(storage, wakeup);
+        this.receiver = new SnapshotReceiver(storage, clock, wakeup);
         this.checkpoints = storage instanceof Checkpoints onDemand
                 ? Optional.of(new CheckpointRequests(onDemand, wakeup))
                 : Optional.empty();
@@ -298,7 +298,7 @@ final class SnapshotTransfer implements Task {
         } else if (work instanceof Answered answered) {
             waiting.decrementAndGet();
             SnapshotSender sender = senders.get(answered.response().from());
-            if (sender != null && answered.response().nextOffset() >= SnapshotReceiver.REJECTED_AGAIN) {
+            if (sender != null && answered.response().nextOffset() >= SnapshotReceiver.REJECTED_WITHOUT_BLAME) {
                 onRejected(sender, answered.response());
             } else if (sender != null) {
                 sender.onResponse(answered.response(), clock.nanoTime());
@@ -388,6 +388,7 @@ final class SnapshotTransfer implements Task {
             NodeId peer = sender.send().peer();
             if (sender.isStalled(stallNanos, now)) {
                 LOG.warn("{} does not take the snapshot at index {}; trying again", peer, sender.index());
+                checkpoints.ifPresent(requests -> requests.backOff(peer, now));
                 end(peer);
                 work++;
             } else if ((checkpoints.isPresent() || !outrun.contains(peer)) && isObsolete.test(sender.index())) {

@@ -3,6 +3,7 @@ package io.balsa.raft.port;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The state of an application in a store on disk, such as RocksDB or SQLite, for {@code RaftGroup.Builder.diskState}. It may be far larger than
@@ -73,11 +74,20 @@ public interface DiskState {
      * needs them, or to retry after failures. They need not be synced, nor equal those of other members. Later writes must not change them, so
      * hard-link only immutable files. Commands wait meanwhile, unless the store has a {@link #checkpointView}.
      *
-     * <p>If the copy is about to fill the disk, Balsa empties the files that are being written, and discards the checkpoint.
+     * <p>It is not called unless the disk has space for {@link #checkpointBytes}.
      *
      * @param directory does not exist yet; it is on the file system of the store, and Balsa deletes it
      */
     void checkpoint(Path directory) throws Exception;
+
+    /**
+     * The most disk space that a checkpoint would take now, in bytes, without hard links and reflinks. Called before each checkpoint, which fails if
+     * that does not fit. Default: empty, for the size of the store without the types of files that its checkpoints hard-link. Until the first
+     * checkpoint, those are assumed to be {@code .sst}, {@code .blob} and {@code .ldb}.
+     */
+    default OptionalLong checkpointBytes() throws Exception {
+        return OptionalLong.empty();
+    }
 
     /**
      * Freezes the current state, so that a checkpoint is copied in the background, instead of by {@link #checkpoint}. Commands wait only for this

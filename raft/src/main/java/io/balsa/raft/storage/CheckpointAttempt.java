@@ -5,6 +5,7 @@ import io.balsa.raft.port.DiskState;
 import java.io.Flushable;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -17,9 +18,13 @@ final class CheckpointAttempt {
     private final DiskState store;
     private final DiskSpace space;
     private final Path files;
-    private final CopyGuard guard;
+    private final StoreDirectory directory;
     private final byte[] sessions;
     private Optional<DiskState.View> view = Optional.empty();
+    private CopyEstimate estimate;
+    private OptionalLong statedBytes = OptionalLong.empty();
+    private long claimedBytes;
+    private long copiedBytes;
     private Exception failure;
     private boolean isCorrupt;
 
@@ -27,21 +32,21 @@ final class CheckpointAttempt {
         this.store = store;
         this.space = directory.space();
         this.files = directory.newCheckpoint();
-        this.guard = new CopyGuard(space, files);
+        this.directory = directory;
         this.sessions = sessions;
     }
 
-    /**
-     * Fixes the content, while no command is applied.
-     *
-     * @param expectedBytes the space that it will probably take
-     */
-    void begin(long expectedBytes) {
+    /** Fixes the content, while no command is applied. The space is checked first, since nothing can safely stop a store's copy. */
+    void begin() {
         try {
-            space.require(expectedBytes, expectedBytes);
+            estimate = new CopyEstimate(directory);
+            statedBytes = store.checkpointBytes();
+            long bytes = Math.max(0, statedBytes.orElseGet(estimate::bytes));
+            space.claim(bytes);
+            claimedBytes = bytes;
             view = store.checkpointView();
             if (view.isEmpty()) {
-                guard.copy(store::checkpoint);
+                copy(store::checkpoint);
             }
         } catch (Exception | Error e) {
             failure = e instanceof Exception exception ? exception : new ExecutionException(e);
@@ -61,7 +66,7 @@ final class CheckpointAttempt {
         }
         progress.flush();
         if (view.isPresent()) {
-            guard.copy(view.get());
+            copy(view.get());
             closeView();
             progress.flush();
         }
@@ -74,13 +79,25 @@ final class CheckpointAttempt {
         return CheckpointManifest.of(files, sessions, progress);
     }
 
+    private void copy(DiskState.View source) throws Exception {
+        source.checkpoint(files);
+        releaseSpace();
+        copiedBytes = statedBytes.isPresent() ? statedBytes.getAsLong() : estimate.learnFrom(files);
+        space.require(copiedBytes, 0);
+    }
+
+    private void releaseSpace() {
+        space.release(claimedBytes);
+        claimedBytes = 0;
+    }
+
     Path files() {
         return files;
     }
 
-    /** See {@link CopyGuard#copiedBytes}. */
+    /** The space that the checkpoint takes, without its hard links. */
     long copiedBytes() {
-        return guard.copiedBytes();
+        return copiedBytes;
     }
 
     boolean isCorrupt() {
@@ -89,6 +106,7 @@ final class CheckpointAttempt {
 
     void discard() {
         StoreDirectory.deleteQuietly(files);
+        releaseSpace();
         closeView();
     }
 

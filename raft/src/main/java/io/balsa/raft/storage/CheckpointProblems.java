@@ -71,11 +71,14 @@ final class CheckpointProblems {
         making = Optional.empty();
     }
 
-    /** Notes a failed attempt, and describes it. A single one is no problem yet, unless the checkpoint is corrupt. */
-    synchronized String failed(Throwable cause, boolean isCorrupt) {
-        String description = isCorrupt
-                ? "its checkpoint is corrupt: " + cause + ". If that persists, so is its store: " + wayOut
+    String describe(Throwable cause, boolean isCorrupt) {
+        return isCorrupt
+                ? "its checkpoint is corrupt: " + cause + ". If that persists, its store may be too: " + wayOut
                 : "it can't make a checkpoint: " + cause + ". Remove that cause; it needs no restart";
+    }
+
+    /** Notes a failed attempt. A single one is no problem yet, unless the checkpoint is corrupt. */
+    synchronized void failed(String description, boolean isCorrupt) {
         if (isCorrupt || backoffNanos > 0) {
             making = Optional.of(description);
         }
@@ -84,7 +87,6 @@ final class CheckpointProblems {
         // An attempt may hold up commands, so one that keeps failing slowly gets only a tenth of the time.
         long slowNanos = making.isPresent() ? Math.min(MAX_SLOW_BACKOFF_NANOS, 9 * (now - beganNanos)) : 0;
         retryNanos = now + Math.max(backoffNanos, slowNanos);
-        return description;
     }
 
     /** Whether to make a checkpoint that nobody waits for, to learn whether the member has recovered. */
@@ -99,7 +101,8 @@ final class CheckpointProblems {
     synchronized void rejectedBy(NodeId follower) {
         rejectedNanos = clock.nanoTime();
         rejection = Optional.of(follower + " can't open its checkpoint, and has logged why. If " + follower
-                + " catches up from another member, this member's store is corrupt: " + wayOut);
+                + " catches up from another member, this member's store may be corrupt. Check it, and if so, "
+                + wayOut);
     }
 
     synchronized void accepted() {

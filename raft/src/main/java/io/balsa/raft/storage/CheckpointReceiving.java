@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
@@ -183,18 +184,12 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
         return length;
     }
 
-    /** Makes the complete checkpoint durable, and returns a directory in which the store may open it. */
+    /** Returns a directory in which the store may open the complete checkpoint. */
     Path stage() throws IOException {
         try {
             if (manifest == null) {
                 throw new IOException("the snapshot ends within its manifest");
             }
-            for (CheckpointManifest.Item listed : manifest.items()) {
-                if (listed.isDirectory()) {
-                    directory.syncer().forceDirectory(pathOf(listed));
-                }
-            }
-            directory.syncer().forceDirectory(files);
             files = directory.stage(files);
             isStaged = true;
             StoreDirectory.delete(incoming);
@@ -207,13 +202,28 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     @Override
     public boolean publish() throws IOException {
         try {
-            directory.publish(isStaged ? files : stage(), description.metadata().index());
+            syncTree(isStaged ? files : stage());
+            directory.publish(files, description.metadata().index());
         } catch (IOException e) {
             throw giveUp(e);
         }
         onReceived.accept(manifest.sessions());
         StoreDirectory.deleteQuietly(files);
         return true;
+    }
+
+    /** The store may have rewritten files when it opened or closed them, and need not have synced them. */
+    private void syncTree(Path root) throws IOException {
+        for (Path path : StoreDirectory.walk(root)) {
+            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                directory.syncer().forceDirectory(path);
+            } else if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                try (FileChannel channel = FileChannel.open(
+                        path, Files.isWritable(path) ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
+                    directory.syncer().force(channel, path);
+                }
+            }
+        }
     }
 
     /** Deletes all files. After a failed sync their content on disk is unknown, and on a full disk the log needs the space. */

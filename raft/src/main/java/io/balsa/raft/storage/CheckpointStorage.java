@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -34,6 +35,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     /** How often to ask for a snapshot again, and to check the disk that holds a checkpoint. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    // How long a trial waits for the store's readers. New reads wait behind it, so it takes only a tenth of the time.
+    private static final long MIN_LOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_LOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final SnapshotStorage markers;
     private final StoreDirectory directory;
     private final DiskMachine<?> machine;
@@ -42,8 +47,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private volatile long checkpointBytes;
     private volatile boolean isStopping;
 
-    /** The space that the last copy has taken. */
-    private volatile long copiedBytes;
+    /** The trial of a received checkpoint that has found the store in use. */
+    private final AtomicReference<Postponed> postponed = new AtomicReference<>();
+
+    private record Postponed(Runnable trial, long dueNanos) {}
 
     /** The attempt that {@link #work} finishes next. Whoever takes it from here owns it. */
     private final AtomicReference<Begun> begun = new AtomicReference<>();
@@ -53,6 +60,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     // Guarded by this.
     private boolean isMaking;
+    private List<Request> requestsAtBegin = List.of();
     private final List<Request> requests = new ArrayList<>();
     private final List<Checkpoint> checkpoints = new ArrayList<>();
 
@@ -179,6 +187,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                 return false;
             }
             isMaking = true;
+            requestsAtBegin = List.copyOf(requests);
             // None of them is new enough, and the next one needs their space.
             checkpoints.forEach(checkpoint -> checkpoint.isDone = true);
             deleteUnused();
@@ -187,7 +196,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         checkpointBytes = storeBytes;
         problems.began(storeBytes);
         CheckpointAttempt attempt = new CheckpointAttempt(store, directory, sessions);
-        attempt.begin(Math.min(storeBytes, copiedBytes));
+        attempt.begin();
         begun.set(new Begun(attempt, null));
         return true;
     }
@@ -223,12 +232,17 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                 }
             });
         }
+        Postponed retry = postponed.get();
+        if (retry != null && node.clock().nanoTime() - retry.dueNanos() >= 0) {
+            postponed.set(null);
+            node.applier().execute(retry.trial());
+        }
         boolean holdsCheckpoints = evictIfFull();
         long dueNanos = nanosUntilDue();
         if (dueNanos <= 0) {
             node.takeSnapshot().run();
         }
-        return holdsCheckpoints || dueNanos != Long.MAX_VALUE ? POLL_NANOS : Long.MAX_VALUE;
+        return holdsCheckpoints || retry != null || dueNanos != Long.MAX_VALUE ? POLL_NANOS : Long.MAX_VALUE;
     }
 
     private void finish(CheckpointAttempt attempt, SnapshotMetadata metadata) {
@@ -238,12 +252,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
                     throw new InterruptedIOException("the node stops");
                 }
             });
-            copiedBytes = attempt.copiedBytes();
             checkpointBytes = StoreDirectory.sizeOf(attempt.files());
             add(new Checkpoint(attempt, manifest, metadata));
         } catch (Exception | Error failure) {
             attempt.discard();
-            copiedBytes = Math.max(copiedBytes, attempt.copiedBytes());
             if (!isStopping) {
                 fail(failure, attempt.isCorrupt());
             }
@@ -251,11 +263,17 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     }
 
     private void fail(Throwable failure, boolean isCorrupt) {
-        String problem = problems.failed(failure, isCorrupt);
+        String problem = problems.describe(failure, isCorrupt);
         LOG.warn("the member with the store in {}: {}", directory.store(), problem, failure);
         synchronized (this) {
+            // A disk without space for a backup is no fault of the member.
+            if (!DiskSpace.isShortage(failure)
+                    || problems.needsProbe()
+                    || !requestsAtBegin.stream().allMatch(Request::isBackup)) {
+                problems.failed(problem, isCorrupt);
+            }
             endAttempt();
-            requests.stream().filter(Request::isBackup).forEach(request -> request.source()
+            requestsAtBegin.stream().filter(Request::isBackup).forEach(request -> request.source()
                     .completeExceptionally(new StorageException(problem)));
         }
     }
@@ -358,6 +376,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private final class Candidate implements Incoming {
         private final SnapshotMetadata metadata;
         private final CheckpointReceiving files;
+        private final CompletableFuture<Boolean> isValid = new CompletableFuture<>();
 
         Candidate(SnapshotDescription description) throws IOException {
             metadata = description.metadata();
@@ -377,21 +396,33 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         @Override
         public CompletableFuture<Boolean> validate() throws IOException {
             Path staged = files.stage();
-            CompletableFuture<Boolean> isValid = new CompletableFuture<>();
-            node.applier().execute(() -> {
-                Optional<Throwable> failure = machine.tryCheckpoint(staged, metadata);
-                if (failure.isPresent()) {
-                    LOG.warn(
-                            "the leader's checkpoint at index {} is rejected, and the store in {} is kept",
-                            metadata.index(),
-                            directory.store(),
-                            failure.get());
-                    problems.notReceived(failure.get());
-                    StoreDirectory.deleteQuietly(staged);
-                }
-                isValid.complete(failure.isEmpty());
-            });
+            node.applier().execute(() -> machine.verifyCheckpoint(staged)
+                    .ifPresentOrElse(failure -> reject(staged, failure), () -> tryToOpen(staged, MIN_LOCK_NANOS)));
             return isValid;
+        }
+
+        private void tryToOpen(Path staged, long lockNanos) {
+            try {
+                machine.tryCheckpoint(staged, metadata, lockNanos)
+                        .ifPresentOrElse(failure -> reject(staged, failure), () -> isValid.complete(true));
+            } catch (TimeoutException inUse) {
+                LOG.info("the leader's checkpoint at index {} waits: {}", metadata.index(), inUse.getMessage());
+                postponed.set(new Postponed(
+                        () -> tryToOpen(staged, Math.min(MAX_LOCK_NANOS, 2 * lockNanos)),
+                        node.clock().nanoTime() + 9 * lockNanos));
+                node.wakeup().run();
+            }
+        }
+
+        private void reject(Path staged, Throwable failure) {
+            LOG.warn(
+                    "the leader's checkpoint at index {} is rejected, and the store in {} is kept",
+                    metadata.index(),
+                    directory.store(),
+                    failure);
+            problems.notReceived(failure);
+            StoreDirectory.deleteQuietly(staged);
+            isValid.complete(false);
         }
 
         @Override

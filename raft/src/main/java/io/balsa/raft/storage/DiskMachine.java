@@ -13,7 +13,6 @@ import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
 import java.io.BufferedInputStream;
-import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -401,19 +401,27 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         appliedIndex = snapshot.index();
     }
 
-    /**
-     * Verifies and opens a received checkpoint, and then goes on with the former store. That is closed meanwhile, since an opener need not
-     * support two stores at once. By the applier only.
-     *
-     * @return why the checkpoint can't be used
-     */
-    Optional<Throwable> tryCheckpoint(Path files, SnapshotMetadata snapshot) {
+    /** Why the store finds a received checkpoint corrupt. By the applier only. */
+    Optional<Throwable> verifyCheckpoint(Path files) {
         try {
             store.verifyCheckpoint(files);
+            return Optional.empty();
         } catch (Exception | Error corrupt) {
             return Optional.of(corrupt);
         }
-        lock.writeLock().lock();
+    }
+
+    /**
+     * Opens a received checkpoint, and then goes on with the former store. That is closed meanwhile, since an opener need not
+     * support two stores at once. By the applier only.
+     *
+     * @return why the checkpoint can't be used
+     * @throws TimeoutException if another thread still uses the store after {@code lockNanos}
+     */
+    Optional<Throwable> tryCheckpoint(Path files, SnapshotMetadata snapshot, long lockNanos) throws TimeoutException {
+        if (!tryLock(lockNanos)) {
+            throw new TimeoutException("a read, a digest or a checkpoint still uses the store in " + directory.store());
+        }
         try {
             StorePosition before = position;
             if (before.index() > 0) {
@@ -443,8 +451,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             } finally {
                 candidate.close();
             }
-        } catch (Exception | AssertionError | IOError | OutOfMemoryError failure) {
-            // A corrupt length can make a store allocate more than the heap.
+        } catch (Exception | Error failure) {
+            // Corrupt files can exhaust the heap or the stack, or fault in a mapping.
             return Optional.of(failure);
         }
     }
@@ -472,15 +480,19 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         snapshots.problems().installed();
     }
 
-    void close() {
+    private boolean tryLock(long nanos) {
         try {
-            if (!lock.writeLock().tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(
-                        "a read does not return, so the store in " + directory.store() + " is left open");
-            }
+            return lock.writeLock().tryLock(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted, so the store in " + directory.store() + " is left open", e);
+        }
+    }
+
+    void close() {
+        if (!tryLock(TimeUnit.SECONDS.toNanos(CLOSE_SECONDS))) {
+            throw new IllegalStateException(
+                    "a read does not return, so the store in " + directory.store() + " is left open");
         }
         try {
             closeStore();

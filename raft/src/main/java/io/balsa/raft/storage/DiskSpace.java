@@ -2,28 +2,51 @@ package io.balsa.raft.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
  * Keeps checkpoints from taking the space that the log and the stores on their disk need. A checkpoint must leave a reserve free, or as much
  * as it takes if that is less. So a small one, or one of hard links, still fits on a disk that is nearly full. Thread-safe.
+ *
+ * @param claimedBytes the space of the copies that are being written
  */
-record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes) {
+record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes) {
     private static final long MAX_RESERVE_BYTES = 1 << 30;
+    private static final String NO_SPACE = "not enough disk space";
+    private static final AtomicLong CLAIMED_IN_PROCESS = new AtomicLong();
 
     static DiskSpace of(Path directory) {
         return new DiskSpace(
                 () -> directory.toFile().getTotalSpace(),
-                () -> directory.toFile().getUsableSpace());
+                () -> directory.toFile().getUsableSpace(),
+                CLAIMED_IN_PROCESS);
     }
 
     private long reserveBytes() {
         return Math.min(MAX_RESERVE_BYTES, totalBytes.getAsLong() / 8);
     }
 
-    /** The free space beyond the reserve; negative within it. */
-    long spareBytes() {
-        return usableBytes.getAsLong() - reserveBytes();
+    /** Whether this class, the operating system or SQLite has reported a lack of space. Java has no exception type for that. */
+    static boolean isShortage(Throwable failure) {
+        String text = failure + " " + failure.getCause();
+        return text.contains(NO_SPACE) || text.contains("No space left") || text.contains("disk is full");
+    }
+
+    /** Claims the space for a copy until {@link #release}, or fails unless it fits beside the other claims. */
+    void claim(long bytes) throws IOException {
+        long withOthers = claimedBytes.addAndGet(bytes);
+        try {
+            require(bytes, bytes == 0 ? 0 : withOthers);
+        } catch (IOException full) {
+            release(bytes);
+            throw new IOException(
+                    full.getMessage() + ". If it needs less, say so in DiskState.checkpointBytes()", full);
+        }
+    }
+
+    void release(long bytes) {
+        claimedBytes.addAndGet(-bytes);
     }
 
     /**
@@ -35,9 +58,9 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes) {
         long usable = usableBytes.getAsLong();
         long reserve = Math.min(reserveBytes(), sizeBytes);
         if (usable - missingBytes < reserve) {
-            throw new IOException("not enough disk space: the checkpoint needs at least " + sizeBytes
+            throw new IOException(NO_SPACE + ": the checkpoint needs " + sizeBytes
                     + " bytes, the log and the store need " + reserve + ", and the disk has "
-                    + (usable + sizeBytes - missingBytes));
+                    + Math.max(0, usable + sizeBytes - missingBytes));
         }
     }
 }

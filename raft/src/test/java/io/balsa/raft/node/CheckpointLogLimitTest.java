@@ -22,6 +22,7 @@ import io.balsa.raft.threads.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ class CheckpointLogLimitTest {
     private static final long INTERVAL = 1 << 20;
     private static final long LIMIT = INTERVAL + LogRetention.MIN_SLACK_BYTES + CHECKPOINT_BYTES;
 
+    private long nowNanos;
     private Runnable onVerify = () -> {};
 
     private final class Store implements DiskState {
@@ -152,7 +154,7 @@ class CheckpointLogLimitTest {
             throw new IllegalStateException("corrupt");
         };
         SnapshotStorage.Source source = ((Checkpoints) storage).request().join();
-        try (SnapshotReceiver receiver = new SnapshotReceiver(storage, wakeup);
+        try (SnapshotReceiver receiver = new SnapshotReceiver(storage, () -> 0, wakeup);
                 SnapshotSender sender =
                         new SnapshotSender(LEADER, new Ready.Send(FOLLOWER, 1, 0), source, 1 << 20, 1, 0)) {
             List<Long> offsets = new ArrayList<>();
@@ -163,7 +165,8 @@ class CheckpointLogLimitTest {
                 sender.onResponse(
                         new Message.InstallSnapshotResponse(FOLLOWER, LEADER, 1, 1, stored.nextOffset()), now);
             }
-            assertThat(offsets).endsWith(SnapshotReceiver.REJECTED, SnapshotReceiver.REJECTED);
+            assertThat(offsets)
+                    .endsWith(SnapshotReceiver.REJECTED_WITHOUT_BLAME, SnapshotReceiver.REJECTED_WITHOUT_BLAME);
         }
     }
 
@@ -172,13 +175,36 @@ class CheckpointLogLimitTest {
                 LEADER,
                 storage,
                 new RecordingTransport(sent),
-                () -> 0,
+                () -> nowNanos,
                 RaftOptions.builder().maxSnapshotBytesPerSecond(1 << 10).build(),
                 Long.MAX_VALUE,
                 retention::isObsolete,
                 wakeup,
                 reports,
                 new TestFreshSnapshots());
+    }
+
+    @Test
+    void aSilentFollowerGetsCheckpointsLessAndLessOften() {
+        makeCheckpoint();
+        List<Message> sent = new ArrayList<>();
+        SnapshotTransfer transfer = newTransfer(sent);
+        List<Ready.Send> sends = List.of(new Ready.Send(FOLLOWER, 1, 0));
+        List<Long> waitedSeconds = new ArrayList<>();
+        for (int attempt = 0; attempt < 4; attempt++) {
+            transfer.carryOut(new Ready.Snapshots(sends, List.of(), List.of(), List.of(), Optional.empty(), 0));
+            long seconds = 0;
+            for (transfer.doWork(); sent.isEmpty() && seconds < 100; transfer.doWork()) {
+                nowNanos += Duration.ofSeconds(1).toNanos();
+                seconds++;
+            }
+            waitedSeconds.add(seconds);
+            nowNanos += Duration.ofMinutes(1).toNanos();
+            transfer.doWork();
+            assertThat(reports.poll()).isEqualTo(new Input.SnapshotSendEnded(FOLLOWER));
+            sent.clear();
+        }
+        assertThat(waitedSeconds).containsExactly(0L, 1L, 4L, 16L);
     }
 
     @Test

@@ -15,20 +15,20 @@ import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Making and installing checkpoints, step by step, with crashes, a small disk and a manual clock. */
@@ -38,6 +38,7 @@ class CheckpointStorageTest {
     @TempDir
     Path data;
 
+    private final AtomicLong claimedBytes = new AtomicLong();
     private long nowNanos;
 
     private static final class Crash extends Error {
@@ -53,6 +54,8 @@ class CheckpointStorageTest {
         private DiskState.View whileCopying = target -> {};
         private Optional<DiskState.View> view = Optional.empty();
         private int stepsUntilCrash = -1;
+        private OptionalLong statedBytes = OptionalLong.empty();
+        private final List<String> synced = new ArrayList<>();
         private int attempts;
         private boolean isSnapshotDue;
 
@@ -67,7 +70,7 @@ class CheckpointStorageTest {
         }
 
         void start() {
-            DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::usableBytes);
+            DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::usableBytes, claimedBytes);
             machine = new DiskMachine<>(Store::new, new StoreDirectory(root, this, space), "group", "rebuild it");
             storage = (CheckpointStorage) machine.open(log, markers);
             storage.attach(new Checkpoints.Node(() -> nowNanos, () -> {}, () -> isSnapshotDue = true, Runnable::run));
@@ -137,6 +140,7 @@ class CheckpointStorageTest {
 
         @Override
         public void force(FileChannel channel, Path file) {
+            synced.add(file.getFileName().toString());
             step();
         }
 
@@ -149,8 +153,15 @@ class CheckpointStorageTest {
             private final Path position;
 
             Store(Path directory) throws IOException {
-                step();
                 position = directory.resolve("position");
+                if (directory.endsWith("store")) {
+                    step();
+                } else {
+                    Files.createFile(directory.resolve("recovered"));
+                }
+                if (Files.exists(directory.resolve("overflows"))) {
+                    throw new StackOverflowError();
+                }
                 if (Files.exists(directory.resolve("fails to open"))) {
                     throw new IOException("corrupt");
                 }
@@ -180,6 +191,11 @@ class CheckpointStorageTest {
             }
 
             @Override
+            public OptionalLong checkpointBytes() {
+                return statedBytes;
+            }
+
+            @Override
             public Optional<View> checkpointView() {
                 return view;
             }
@@ -194,13 +210,15 @@ class CheckpointStorageTest {
 
             @Override
             public void close() {
-                step();
+                if (position.getParent().endsWith("store")) {
+                    step();
+                }
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"intact", "fails to open", "fails to verify"})
+    @ValueSource(strings = {"intact", "overflows", "fails to open", "fails to verify"})
     void aCrashAtAnyStepOfAnInstallLeavesAStoreThatOpens(String kind) throws IOException {
         Member leader = new Member("leader", 5);
         leader.whileCopying = target -> Files.createFile(target.resolve(kind));
@@ -228,7 +246,7 @@ class CheckpointStorageTest {
                 follower.assertHasOnlyItsStore();
             }
         }
-        assertThat(crashes).isGreaterThan(4);
+        assertThat(crashes).isGreaterThan(3);
     }
 
     @Test
@@ -258,36 +276,103 @@ class CheckpointStorageTest {
     }
 
     @Test
-    void aCopyThatWouldFillTheDiskIsEmptiedAndNotRepeatedUntilItFits() throws IOException {
+    void aCopyThatWouldFillTheDiskFailsOnlyTheBackupUntilItFits() throws IOException {
         Member member = new Member("n1", 1);
-        Path stored = member.fill(59_000);
-        member.whileCopying = target -> {
-            Files.createLink(target.resolve("link"), stored);
-            Path copy = Files.writeString(target.resolve("copy"), "x".repeat(30_000));
-            try (OutputStream more = Files.newOutputStream(copy, StandardOpenOption.APPEND)) {
-                Awaitility.await().until(() -> {
-                    more.write('x');
-                    return !Files.readString(copy).startsWith("x");
-                });
-            }
-            member.whileCopying = fits -> {};
-        };
-        for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(member.backUp()::join).hasMessageContaining("not enough disk space");
-            member.assertHasOnlyItsStore();
+        member.fill(59_000);
+        for (int i = 0; i < 3; i++) {
+            assertThatThrownBy(member.backUp()::join)
+                    .hasMessageContainingAll("not enough disk space", "checkpointBytes()");
         }
-        assertThat(member.attempts).isOne();
-        assertThat(stored).hasContent("x".repeat(59_000));
+        assertThat(member.attempts).isZero();
+        assertThat(member.storage.checkpointProblem()).isEmpty();
+        assertThat(member.storage.work()).isEqualTo(Long.MAX_VALUE);
 
         member.fill(20_000);
         assertThat(member.backUp()).isCompleted();
-        assertThat(member.usableBytes()).isGreaterThan(70_000);
+    }
+
+    @Test
+    void aLackOfSpaceIsAProblemIfAFollowerWaits() throws IOException {
+        Member member = new Member("n1", 1);
+        member.fill(59_000);
+        assertThat(member.checkpoint()).isNull();
+        nowNanos += Duration.ofSeconds(1).toNanos();
+        member.work();
+        assertThat(member.storage.checkpointProblem().orElseThrow()).contains("not enough disk space");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.sst,true", "1.sst,false", "1.segment,true", "segment-1,true", "db,false"})
+    void whetherAStoreLinksIsRememberedAcrossARestart(String name, boolean links) throws IOException {
+        Member member = new Member("n1", 1);
+        Path stored = Files.move(member.fill(10), member.root.resolve("store").resolve(name));
+        member.whileCopying = links
+                ? target -> Files.createLink(target.resolve("link"), stored)
+                : target -> Files.copy(stored, target.resolve("copy"));
+        member.backUp().join().close();
+        member.start();
+        member.machine.restored(member.markers.latest().orElseThrow().metadata());
+        Files.writeString(stored.resolveSibling(name.replace('1', '2')), "x".repeat(59_000));
+        assertThat(member.backUp().isCompletedExceptionally()).isEqualTo(!links);
+        assertThat(member.attempts).isEqualTo(links ? 2 : 1);
+    }
+
+    @Test
+    void copiesAtTheSameTimeMustFitTogetherAtTheirStatedSizes() throws IOException {
+        Member first = new Member("a", 1);
+        Member second = new Member("b", 1);
+        for (Member member : List.of(first, second)) {
+            member.fill(59_000);
+            member.statedBytes = OptionalLong.of(20_000);
+        }
+        first.whileCopying = target -> assertThat(second.backUp()).isCompletedExceptionally();
+        assertThat(first.backUp()).isCompleted();
+        assertThat(second.backUp()).isCompleted();
+        assertThat(claimedBytes).hasValue(0);
+    }
+
+    @Test
+    void aFailureSparesABackupThatWasRequestedDuringTheAttempt() throws IOException {
+        Member member = new Member("n1", 1);
+        List<CompletableFuture<SnapshotStorage.Source>> later = new ArrayList<>();
+        member.whileCopying = target -> {
+            if (later.isEmpty()) {
+                later.add(member.storage.requestBackup(0));
+                throw new IOException("Input/output error");
+            }
+        };
+        assertThat(member.backUp()).isCompletedExceptionally();
+        member.work();
+        assertThat(later.get(0)).isCompleted();
+        assertThat(claimedBytes).hasValue(0);
+    }
+
+    @Test
+    void aTrialIsPostponedWhileTheStoreIsReadAndItsWritesAreSynced() throws IOException {
+        Member member = new Member("n1", 1);
+        member.storage.attach(new Checkpoints.Node(
+                () -> nowNanos, () -> {}, () -> {}, trial -> member.machine.readConcurrently(store -> trial.run())));
+        try (SnapshotStorage.Source source = new Member("leader", 5).checkpoint();
+                Checkpoints.Incoming incoming = (Checkpoints.Incoming) member.storage.receive(source.description())) {
+            incoming.store(source.read(0, DISK_BYTES));
+            CompletableFuture<Boolean> isValid = incoming.validate();
+            member.storage.attach(new Checkpoints.Node(() -> nowNanos, () -> {}, () -> {}, Runnable::run));
+            assertThat(member.storage.work()).isLessThan(Long.MAX_VALUE);
+            assertThat(isValid).isNotDone();
+            assertThat(member.storage.checkpointProblem()).isEmpty();
+
+            nowNanos += Duration.ofSeconds(1).toNanos();
+            member.work();
+            assertThat(isValid).isCompletedWithValue(true);
+            assertThat(incoming.publish()).isTrue();
+            assertThat(member.synced).contains("recovered");
+        }
     }
 
     @Test
     void hardLinksFitOnADiskThatIsNearlyFullButAReceivedCopyDoesNot() throws IOException {
         Member leader = new Member("leader", 5);
-        Path stored = leader.fill(95_000);
+        Path stored = Files.move(leader.fill(95_000), leader.root.resolve("store/1.sst"));
         leader.whileCopying = target -> Files.createLink(target.resolve("link"), stored);
         Member follower = new Member("n2", 1);
         try (SnapshotStorage.Source source = leader.checkpoint()) {

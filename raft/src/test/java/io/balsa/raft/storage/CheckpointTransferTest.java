@@ -107,7 +107,7 @@ class CheckpointTransferTest {
                         "b",
                         "sub",
                         "none",
-                        "files",
+                        "checkpoint-1",
                         receiver.getFileName().toString(),
                         "marker");
     }

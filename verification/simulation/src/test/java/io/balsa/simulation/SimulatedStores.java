@@ -261,7 +261,10 @@ public final class SimulatedStores {
                 if (node.cluster().world().nowNanos() < CRASHES_NANOS && random.nextInt(5) == 0) {
                     node.losePowerWhileWriting(1 + random.nextInt(3));
                 }
-                faults.afterOperation("close");
+                // A trial catches every Error, and so would survive a PowerLoss. The next sync loses the power instead.
+                if (directory.endsWith("store")) {
+                    faults.afterOperation("close");
+                }
             }
         }
 

@@ -79,7 +79,7 @@ final class CheckpointRequests {
 
     void backOff(NodeId follower, long nowNanos) {
         Backoff last = backoffs.get(follower);
-        long nanos = last == null ? MIN_BACKOFF_NANOS : Math.min(MAX_BACKOFF_NANOS, 4 * last.nanos());
+        long nanos = last == null ? MIN_BACKOFF_NANOS : Math.min(MAX_BACKOFF_NANOS, 2 * last.nanos());
         backoffs.put(follower, new Backoff(nowNanos, nanos));
     }
 

@@ -204,7 +204,7 @@ class CheckpointLogLimitTest {
             assertThat(reports.poll()).isEqualTo(new Input.SnapshotSendEnded(FOLLOWER));
             sent.clear();
         }
-        assertThat(waitedSeconds).containsExactly(0L, 1L, 4L, 16L);
+        assertThat(waitedSeconds).containsExactly(0L, 1L, 2L, 4L);
     }
 
     @Test

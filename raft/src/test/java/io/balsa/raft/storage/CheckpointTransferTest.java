@@ -105,9 +105,9 @@ class CheckpointTransferTest {
                         "a",
                         "empty",
                         "b",
+                        "checkpoint-1",
                         "sub",
                         "none",
-                        "checkpoint-1",
                         receiver.getFileName().toString(),
                         "marker");
     }

@@ -13,7 +13,8 @@ public final class Activities {
     /** The oldest first. There is at most one per thread and part. */
     private final List<Call> calls = new ArrayList<>();
 
-    private long nowNanos; private long validatingNanos;
+    private long nowNanos;
+    private long validatingNanos;
 
     /** A call in progress. */
     public final class Call {
@@ -63,10 +64,13 @@ public final class Activities {
     /** Ages all calls. */
     public synchronized void pass(long nanos) {
         nowNanos += nanos;
-validatingNanos = nanosIn(Part.VALIDATOR) > 0 ? validatingNanos + nanos : 0; }
+        validatingNanos = nanosIn(Part.VALIDATOR) > 0 ? validatingNanos + nanos : 0;
+    }
 
-/** For how long the validator was busy whenever time {@linkplain #pass passed}, in one call or in many. */
-synchronized long validatingNanos() { return validatingNanos; }
+    /** For how long the validator was busy whenever time {@linkplain #pass passed}, in one call or in many. */
+    synchronized long validatingNanos() {
+        return validatingNanos;
+    }
 
     /** The calls that have lasted this long, the latest first: a read may be the reason why the batch around it takes long. */
     synchronized List<Call> lasting(long nanos) {

@@ -271,8 +271,14 @@ public final class Vitals {
                 .filter(call -> !call.blocksCommands || call.part == Part.VALIDATOR)
                 .forEach(call -> add(findings, describe(call)));
         if (activities.validatingNanos() >= toleranceNanos) {
-add(findings, Part.VALIDATOR.finding(self, false, "validates commands without a break, which limits their rate: if the validator is slow only there, transfer the leadership")); }
-now.slow.ifPresent(part -> add(
+            add(
+                    findings,
+                    Part.VALIDATOR.finding(
+                            self,
+                            false,
+                            "validates commands without a break, which limits their rate: if the validator is slow only there, transfer the leadership"));
+        }
+        now.slow.ifPresent(part -> add(
                 findings,
                 part.finding(
                         self,

@@ -32,14 +32,21 @@ class VitalsTest {
 
     @ParameterizedTest
     @CsvSource({"1000, 20, 10, true", "1000, 20, 90, false", "1000, 200, 10, false", "40, 0, 1, false"})
-    void aMemberIsSlowOnlyBesideOneThatIsMuchFasterAndHasTimeToSpare(long own, long other, int busyPercent, boolean isSlow) {
+    void aMemberIsSlowOnlyBesideOneThatIsMuchFasterAndHasTimeToSpare(
+            long own, long other, int busyPercent, boolean isSlow) {
         run(own, follower(other, busyPercent, false));
         assertThat(vitals.isSlow()).isEqualTo(isSlow);
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, 2000, false, true", "1000, 1200, false, false", "1000, 2000, true, false", "10, 2000, false, false"})
-    void onlyASaturatedLeaderWaitsAndOnlyForAFollowerThatIsNearlyAsFast(long own, long other, boolean isSlow, boolean waits) {
+    @CsvSource({
+        "1000, 2000, false, true",
+        "1000, 1200, false, false",
+        "1000, 2000, true, false",
+        "10, 2000, false, false"
+    })
+    void onlyASaturatedLeaderWaitsAndOnlyForAFollowerThatIsNearlyAsFast(
+            long own, long other, boolean isSlow, boolean waits) {
         HealthReport follower = follower(other, 100, isSlow);
         run(own, follower);
         assertThat(vitals.shouldWaitFor(follower)).isEqualTo(waits);

@@ -13,11 +13,11 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskState;
-import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -158,7 +158,7 @@ class SqliteStoreTest {
         return RaftGroup.builder(id)
                 .member(id, address)
                 .dataDirectory(directory)
-                .requestTimeout(TestTimeouts.DEFAULT)
+                .requestTimeout(Duration.ofMinutes(1))
                 .options(raft -> raft.compaction(new CompactionPolicy(1 << 20, 1 << 20, 0)));
     }
 

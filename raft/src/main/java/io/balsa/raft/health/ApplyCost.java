@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Estimates how many entries an application's state applies in a second. A leader appends no more than that ahead of its state: a command that is
- * rejected is known not to be applied, while one that times out in the log costs the state as much, and helps nobody.
+ * rejected is known not to be applied, while one that times out in the log costs the state as much, and helps no client.
  */
 public final class ApplyCost {
     /** The rejection of further commands. Clients recognize it by its text. */

@@ -233,7 +233,7 @@ public final class Vitals {
 
     /**
      * Whether this leader's state is saturated, and a follower that is nearly as fast is about to have a problem. Under lasting overload it would fall
-     * behind without bound. A sick follower holds up nobody.
+     * behind without bound. A sick follower holds up no command.
      */
     public boolean shouldWaitFor(HealthReport follower) {
         return measured.stateLag >= PERIOD_NANOS

@@ -21,7 +21,7 @@ public final class OutputQueue {
     private static final long IDLE_MILLIS = 200;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Nobody waits for output that is this far behind. */
+    /** No thread waits for output that is this far behind. */
     private static final long MAX_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A line that writes itself. */

@@ -89,7 +89,7 @@ final class CheckpointProblems {
         retryNanos = now + Math.max(backoffNanos, slowNanos);
     }
 
-    /** Whether to make a checkpoint that nobody waits for, to learn whether the member has recovered. */
+    /** Whether to make a checkpoint without a request, to learn whether the member has recovered. */
     synchronized boolean needsProbe() {
         return making.isPresent();
     }

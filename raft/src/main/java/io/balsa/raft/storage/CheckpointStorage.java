@@ -52,7 +52,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     private record Postponed(Runnable trial, long dueNanos) {}
 
-    /** The attempt that {@link #work} finishes next. Whoever takes it from here owns it. */
+    /** The attempt that {@link #work} finishes next. The thread that takes it from here owns it. */
     private final AtomicReference<Begun> begun = new AtomicReference<>();
 
     /** @param metadata null until its marker is written */

@@ -141,7 +141,7 @@ final class LockRunCommand extends ClusterCommand {
     /** Called on a thread of the lock, so it must not block. */
     private void onLost(ChildProcess running) {
         Thread thread = new Thread(() -> running.endTree(killAfter), "balsa-lock-run-end");
-        // Queued, since the command must stop even if nobody reads standard error.
+        // Queued, since the command must stop even if standard error blocks.
         Log.queue().offer(() -> output.note("lock '" + name + "' was lost; ending the command"), 0);
         ending.set(thread);
         thread.start();

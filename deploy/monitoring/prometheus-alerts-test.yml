@@ -57,6 +57,7 @@ tests:
       - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
       - {series: 'up{job="balsa",instance="k"}', values: '0x80'}
       - {series: 'balsa_process_pause_seconds_sum{cluster="c",node="n1"}', values: '0+3x80'}
+      - {series: 'balsa_log_dropped_lines_total{cluster="c",node="n1"}', values: '0+1x80'}
       - {series: 'balsa_health{cluster="c",node="n1",part="log"}', values: '2x80'}
       - {series: 'balsa_health{cluster="c",node="n1",part="apply"}', values: '1x80'}
       - {series: 'balsa_tls_certificate_remaining_seconds{cluster="c",node="n1"}', values: '90000x80'}
@@ -104,6 +105,7 @@ tests:
           - {labels: '{alertname="BalsaCertificateEnds"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSilent"}', value: 1}
           - {labels: '{alertname="BalsaMemberLags"}', value: 1}
+          - {labels: '{alertname="BalsaDropsLogLines"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSick"}', value: 1}
           - {labels: '{alertname="BalsaMemberIsSlow"}', value: 1}
           - {labels: '{alertname="BalsaNetworkIsSlow"}', value: 1}

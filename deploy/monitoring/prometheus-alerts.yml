@@ -52,6 +52,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} has a lasting warning ({{ $labels.part }})"
           description: "It still counts as working. balsa health and its log say what to do."
+      - alert: BalsaDropsLogLines
+        expr: max by (cluster, node) (increase(balsa_log_dropped_lines_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} drops log lines"
+          description: "Its log output is blocked or fails. Check the appender, or the process that reads the output."
       - alert: BalsaMemberLags
         expr: balsa_raft_follower_lag_entries > 10000 and balsa_raft_follower_silence_seconds <= 10
         for: 5m

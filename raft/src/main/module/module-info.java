@@ -45,6 +45,7 @@ module io.balsa.raft {
             io.balsa.cap,
             io.balsa.discovery,
             io.balsa.lock,
+            io.balsa.simulation,
             io.balsa.spring,
             io.balsa.statemachine,
             io.balsa.transaction;
@@ -53,6 +54,7 @@ module io.balsa.raft {
     exports io.balsa.raft.sessions to
             io.balsa.statemachine;
     exports io.balsa.raft.storage to
+            io.balsa.simulation,
             io.balsa.statemachine;
     exports io.balsa.raft.verify to
             io.balsa.statemachine;

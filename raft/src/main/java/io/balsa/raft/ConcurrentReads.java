@@ -17,14 +17,17 @@ import java.util.function.Predicate;
 /** Runs the functions that read a concurrent store on a few threads of their group, beside the one that applies commands. Thread-safe. */
 final class ConcurrentReads<M> implements AutoCloseable {
     /** Reads wait for the disk, so a few threads help even on one CPU. */
-    private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+    static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private static final long IDLE_SECONDS = 10;
+    private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Predicate<Consumer<M>> store;
     private final Executor answers;
     private final int maxWaiting;
     private final ThreadPoolExecutor threads;
+    /** When a thread last took a read. */
+    private volatile long takenNanos = System.nanoTime();
 
     /**
      * @param store runs an action on the store, unless it is closed
@@ -62,9 +65,14 @@ final class ConcurrentReads<M> implements AutoCloseable {
         run(read);
     }
 
-    /** Like {@link #run}, and completes the read on the thread that has run it. */
+    /** Like {@link #run}, and completes the read on the thread that has run it. While all threads hang it fails at once, since its client can ask another member. */
     void runForConnection(FunctionRead<M, ?> read) {
-        submit(read, Runnable::run);
+        if (System.nanoTime() - takenNanos >= HUNG_NANOS && threads.getActiveCount() >= THREADS) {
+            read.complete(
+                    new NotAppliedException("the read was not served: all threads hang in other reads of the store"));
+        } else {
+            submit(read, Runnable::run);
+        }
     }
 
     private void submit(FunctionRead<M, ?> read, Executor completion) {
@@ -86,6 +94,7 @@ final class ConcurrentReads<M> implements AutoCloseable {
 
     /** Returns why the read was not served, or null. */
     private NotAppliedException runNow(FunctionRead<M, ?> read) {
+        takenNanos = System.nanoTime();
         if (read.isOverdue()) {
             return new NotAppliedException("the read was not served: it timed out behind other reads of the store");
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
@@ -165,7 +166,9 @@ final class GroupQueries<M> implements RaftService {
             }
             Throwable cause = Futures.unwrap(failure);
             if (cause instanceof NotAppliedException unserved) {
-                return new ClientResponse.Busy(unserved.getMessage());
+                return unserved instanceof BusyException
+                        ? new ClientResponse.Busy(unserved.getMessage())
+                        : new ClientResponse.Unavailable(unserved.getMessage());
             }
             return cause == null
                     ? new ClientResponse.Answer(Math.max(answer.appliedIndex(), served.visibleIndex()), served.bytes())

@@ -9,6 +9,7 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.port.ReadConsistency;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,14 @@ class SickMemberTest extends GroupFixture {
         RaftGroup<Words> hung = sickenLeader(all);
         assertThat(get(hung.propose(command("tea=2")))).isEqualTo(command("1"));
         all.forEach(asked -> awaitFinding(asked, hung, "apply", true));
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        new GroupMetrics(hung).bindTo(meters);
+        assertThat(meters.get("balsa.health").tag("part", "apply").gauge().value())
+                .isEqualTo(2);
+        assertThat(meters.get("balsa.health").tag("part", "digest").gauge().value())
+                .isZero();
+        assertThat(meters.get("balsa.raft.lag").tag("part", "apply").gauge().value())
+                .isPositive();
         String named = "node " + sick + " has been applying commands for";
         await(() -> log.messages().stream().anyMatch(line -> line.startsWith(named)));
         assertThatThrownBy(() -> hung.awaitReady(Duration.ZERO))

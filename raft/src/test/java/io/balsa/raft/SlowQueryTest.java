@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -112,6 +113,32 @@ class SlowQueryTest extends GroupFixture {
         return state == State.STATE_MACHINE
                 ? start(builder.stateMachine(new Machine(id)))
                 : start(builder.diskState(directory -> new Store(directory, id, state)));
+    }
+
+    @Test
+    void aMemberWhoseReadThreadsAllHangSendsQueriesElsewhere() throws Exception {
+        RaftGroup<?> hung = members.addresses.keySet().stream()
+                .<RaftGroup<?>>map(id -> start(id, State.CONCURRENT_STORE))
+                .toList()
+                .get(0);
+        hung.awaitReady(TIMEOUT);
+        for (int i = 0; i < ConcurrentReads.THREADS; i++) {
+            CompletableFuture<?> unused = hung.read(any -> execute("n1", SLOW));
+        }
+        await(() -> runs.size() == ConcurrentReads.THREADS);
+        RaftGroupClient ofHung =
+                RaftGroupClient.builder(members.addresses.get("n1")).open();
+
+        open.add(ofHung);
+        await(() -> get(ofHung.query(ReadConsistency.LOCAL, Duration.ofSeconds(1), QUICK)
+                        .handle((answer, failure) -> String.valueOf(failure)))
+                .contains("all threads hang"));
+        RaftGroupClient ofAll = RaftGroupClient.builder(
+                        members.addresses.values().toArray(String[]::new))
+                .requestTimeout(TIMEOUT)
+                .open();
+        open.add(ofAll);
+        assertThat(get(ofAll.query(QUICK))).isNotEqualTo(command("n1"));
     }
 
     @ParameterizedTest

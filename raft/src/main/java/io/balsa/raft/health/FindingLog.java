@@ -27,6 +27,10 @@ public final class FindingLog {
     public void update(List<Health.Finding> findings, long elapsedNanos) {
         nowNanos += elapsedNanos;
         for (Health.Finding finding : findings) {
+            if (Part.OUTPUT.isNamedBy(finding)) {
+                // The lines of many groups would displace others. The output reports its losses when it is back.
+                continue;
+            }
             Logged before = byPart.get(finding.part());
             if (before == null
                     || nowNanos - before.nanos >= QUIET_NANOS

@@ -141,9 +141,10 @@ class SqliteStoreTest {
                     .join();
             Awaitility.await().until(() -> {
                 leader.propose("tea=1".getBytes(UTF_8)).join();
-                return !outcomes.isEmpty() && !Files.exists(disk.resolve("n1/state/checkpoint-1"));
+                return leader.health().findingsOf(leader.id()).stream()
+                        .anyMatch(finding -> finding.part().equals("checkpoint"));
             });
-            assertThat(outcomes).noneMatch(outcome -> outcome.contains("SQLITE_FULL"));
+            assertThat(outcomes).as("copies that have begun").isEmpty();
             assertThat(learner.status().lastApplied()).isZero();
 
             assertThat(run("mount", "-o", "remount,size=1g", disk.toString())).isZero();

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -26,12 +28,18 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
 
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Pending(ClientRequest.Propose command, CompletableFuture<ClientResponse> response) {}
+    private record Pending(
+            ClientRequest.Propose command, CompletableFuture<ClientResponse> response, long queuedNanos) {}
+
+    private record Probe(byte[] payload, long leaderNanos) {}
 
     private final RaftService node;
     private final Consumer<byte[]> validator;
     private final RaftOptions options;
     private final TaskSlot slot;
+    private final ValidatorProbe probes;
+    private final AtomicReference<Probe> nextProbe = new AtomicReference<>();
+    private long probeDueNanos = System.nanoTime();
 
     // The last command whose validation was slow, and its verdict. Its client has probably sent copies meanwhile.
     private byte[] slowCommand = new byte[0];
@@ -42,16 +50,23 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
     private long queuedBytes;
     private boolean isClosed;
 
-    private CommandValidation(RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot) {
+    private CommandValidation(
+            RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
         this.node = node;
         this.validator = validator;
         this.options = options;
         this.slot = slot;
+        this.probes = probes;
     }
 
-    static CommandValidation before(RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot) {
-        CommandValidation validation = new CommandValidation(node, validator, options, slot);
+    static CommandValidation before(
+            RaftService node, Consumer<byte[]> validator, RaftOptions options, TaskSlot slot, ValidatorProbe probes) {
+        CommandValidation validation = new CommandValidation(node, validator, options, slot, probes);
         slot.start(validation, failure -> LOG.error("commands can't be validated any more", failure));
+        probes.attach((payload, leaderNanos) -> {
+            validation.nextProbe.set(new Probe(payload, leaderNanos));
+            slot.signal();
+        });
         return validation;
     }
 
@@ -61,7 +76,7 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
                 || SessionCommand.applicationBytes(command.command()) > options.maxCommandBytes()) {
             return node.submit(request);
         }
-        Pending pending = new Pending(command, new CompletableFuture<>());
+        Pending pending = new Pending(command, new CompletableFuture<>(), System.nanoTime());
         synchronized (this) {
             if (isClosed) {
                 return CompletableFuture.completedFuture(CLOSED);
@@ -85,39 +100,57 @@ final class CommandValidation implements RaftService, Task, AutoCloseable {
 
     @Override
     public int doWork() {
+        probe();
         Pending pending = next();
         if (pending == null) {
             return 0;
         }
-        Optional<ClientResponse> rejection = validate(pending.command().command());
+        long startNanos = System.nanoTime();
+        byte[] payload = pending.command().command();
+        boolean isCopy = SessionCommand.areCopies(payload, slowCommand);
+        Optional<ClientResponse> rejection = isCopy ? slowRejection : validate(payload);
+        long endNanos = System.nanoTime();
+        if (endNanos - startNanos >= SLOW_NANOS) {
+            slowCommand = payload;
+            slowRejection = rejection;
+        }
         if (rejection.isPresent()) {
             pending.response().complete(rejection.get());
         } else {
-            CompletableFuture<?> unused = node.submit(pending.command()).thenAccept(pending.response()::complete);
+            CompletableFuture<?> unused = node.submit(pending.command()).thenAccept(response -> {
+                if (!isCopy && response instanceof ClientResponse.Applied applied) {
+                    probes.validated(applied.index(), endNanos - startNanos, endNanos - pending.queuedNanos());
+                }
+                pending.response().complete(response);
+            });
         }
         return 1;
     }
 
-    private Optional<ClientResponse> validate(byte[] payload) {
-        if (SessionCommand.areCopies(payload, slowCommand)) {
-            return slowRejection;
+    /** Probes take at most a quarter of the time, since this member's own commands wait for them. */
+    private void probe() {
+        Probe probe = nextProbe.getAndSet(null);
+        if (probe != null && System.nanoTime() - probeDueNanos >= 0) {
+            long startNanos = System.nanoTime();
+            boolean isValid = validate(probe.payload()).isEmpty();
+            long nanos = System.nanoTime() - startNanos;
+            // A validator that fails quickly would make a worse leader.
+            probes.compared(isValid ? nanos : Long.MAX_VALUE, probe.leaderNanos());
+            probeDueNanos = startNanos + 4 * nanos;
         }
-        long startNanos = System.nanoTime();
-        Optional<ClientResponse> rejection = Optional.empty();
+    }
+
+    private Optional<ClientResponse> validate(byte[] payload) {
         try {
             byte[] command = SessionCommand.applicationCommand(payload);
             if (command != null) {
                 validator.accept(command);
             }
+            return Optional.empty();
         } catch (Throwable failure) {
             // A poison command may cause an error too, such as a stack overflow.
-            rejection = Optional.of(new ClientResponse.Invalid("the validator rejected it: " + failure));
+            return Optional.of(new ClientResponse.Invalid("the validator rejected it: " + failure));
         }
-        if (System.nanoTime() - startNanos >= SLOW_NANOS) {
-            slowCommand = payload;
-            slowRejection = rejection;
-        }
-        return rejection;
     }
 
     @Override

@@ -176,7 +176,8 @@ final class GroupAssembly<M> {
                                 service,
                                 command -> activities.run(Part.VALIDATOR, true, () -> validator.accept(group, command)),
                                 options,
-                                port.states().newSlot())))
+                                port.states().newSlot(),
+                                activities.probe())))
                 .map(validation -> unlessHung(validation, node, options))
                 .orElse(service);
         return new GroupQueries<>(validated, reads, support, replica, options.maxCommandBytes(), port.timer());

@@ -405,7 +405,8 @@ public final class RaftGroup<M> implements AutoCloseable {
 
         /**
          * Checks each command before it enters the log, so that one which {@code apply} can't handle does not halt every member. It runs on the
-         * member that proposes and on the leader, on a thread of its own and beside the state, so it must not read the state. Default: none.
+         * member that proposes and on the leader, on a thread of its own and beside the state, so it must not read the state.
+         * It may see a command more than once, and on any member. Default: none.
          *
          * @param check rejects a command by throwing; the call then fails with a {@link io.balsa.raft.client.MalformedRequestException}
          */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
@@ -28,10 +29,13 @@ class SickMemberTest extends GroupFixture {
     /** The member whose calls wait for the gate. */
     private volatile String sick = "";
 
+    /** How long each of them takes until the gate opens. */
+    private volatile long faultMillis = Long.MAX_VALUE;
+
     private void call(String member) {
         try {
             if (member.equals(sick)) {
-                gate.await();
+                gate.await(faultMillis, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -154,6 +158,22 @@ class SickMemberTest extends GroupFixture {
         hung.client().tryFirstAsLeader(members.addresses.get(sick));
         assertThat(get(hung.propose(command("tea=2")))).isEqualTo(command("1"));
         all.forEach(asked -> awaitFinding(asked, hung, "validator", true));
+        recover(all);
+    }
+
+    @Test
+    void aLeaderWhoseValidatorIsSlowHandsOver() throws Exception {
+        CapturedWarnings log = new CapturedWarnings();
+        open.add(log);
+        faultMillis = 100;
+        List<RaftGroup<Words>> all =
+                startAll((id, builder) -> builder.validator(command -> call(id)).state(Words::new));
+        await(() -> {
+            get(sickenLeader(all).propose(command("tea=2")));
+            return log.messages().stream()
+                    .anyMatch(line -> line.contains("hands the leadership")
+                            && line.contains("much slower than another member at validating"));
+        });
         recover(all);
     }
 

@@ -13,6 +13,7 @@ public final class Activities {
     /** The oldest first. There is at most one per thread and part. */
     private final List<Call> calls = new ArrayList<>();
 
+    private final ValidatorProbe probe = new ValidatorProbe();
     private long nowNanos;
     private long validatingNanos;
 
@@ -59,6 +60,10 @@ public final class Activities {
         } finally {
             call.end();
         }
+    }
+
+    public ValidatorProbe probe() {
+        return probe;
     }
 
     /** Ages all calls. */

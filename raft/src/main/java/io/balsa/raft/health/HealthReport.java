@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * @param hasResigned whether the sender has recently given up the leadership because it was sick
  * @param isOutvoted whether the sender's state differs from that of a majority
  * @param findings a follower's own, or all that a leader knows
+ * @param validation a command that the leader's validator has delayed
+ * @param validatesFaster whether this follower was much faster at the last such command
  */
 public record HealthReport(
         long appliedIndex,
@@ -34,7 +36,9 @@ public record HealthReport(
         boolean isSlow,
         boolean hasResigned,
         boolean isOutvoted,
-        List<Health.Finding> findings) {
+        List<Health.Finding> findings,
+        ValidatorProbe.Sample validation,
+        boolean validatesFaster) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
 
@@ -92,6 +96,9 @@ public record HealthReport(
                 out.writeBoolean(finding.isProblem());
                 out.writeUTF(printable(finding.detail(), MAX_DETAIL_LENGTH));
             }
+            out.writeLong(validation.index());
+            out.writeLong(validation.nanos());
+            out.writeBoolean(validatesFaster);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -111,7 +118,9 @@ public record HealthReport(
                             in.readBoolean(),
                             in.readBoolean(),
                             in.readBoolean(),
-                            readFindings(in)));
+                            readFindings(in),
+                            new ValidatorProbe.Sample(in.readLong(), in.readLong()),
+                            in.readBoolean()));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

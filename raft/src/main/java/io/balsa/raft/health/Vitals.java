@@ -29,7 +29,7 @@ public final class Vitals {
     /** A lag below this part of the tolerance is not worth an election: 50 ms by default. */
     private static final int FLOOR_DIVISOR = 60;
 
-    private static final int SLOW_FACTOR = 8;
+    static final int SLOW_FACTOR = 8;
     /** A reported lag fades by this factor per period, or the first member to finish a slow command would look fast. */
     private static final double FADING = 0.75;
     /** A slow member that has had no work for this many tolerances gets another chance. */
@@ -57,6 +57,7 @@ public final class Vitals {
 
     private volatile Measured measured = new Measured(0, 0, 0, 0, 0, 0, 0, 0, Optional.empty());
     private volatile long blockedNanos;
+    private volatile ValidatorProbe.Sample validation = ValidatorProbe.Sample.NONE;
 
     /** The last period, in nanoseconds. A lag fades, and a wait is that of the oldest work. */
     private record Measured(
@@ -81,6 +82,11 @@ public final class Vitals {
 
         /** Whether its store is making a checkpoint. One that hangs becomes a finding. */
         default boolean isCheckpointing() {
+            return false;
+        }
+
+        /** Whether commands wait for a copy of the store that hardly grows. */
+        default boolean isCopyStalled() {
             return false;
         }
     }
@@ -115,6 +121,7 @@ public final class Vitals {
         Lag.Sample ofLog = log.sample();
         Lag.Sample ofState = state.sample();
         long callNanos = period.hasQueuedWork ? stateCallNanos() : 0;
+        validation = activities.probe().sample();
         logSampleNanos = ofLog.nanos();
         stateSampleNanos = Math.max(ofState.nanos(), callNanos);
         int busyPercent = callNanos >= PERIOD_NANOS ? 100 : ofState.busyPercent();
@@ -155,6 +162,9 @@ public final class Vitals {
         long floorNanos = Math.max(toleranceNanos / FLOOR_DIVISOR, 2 * (peer.logLagNanos() + peer.stateLagNanos()));
         if (logSampleNanos >= Math.max(floorNanos, SLOW_FACTOR * peer.logLagNanos())) {
             return Optional.of(Part.LOG);
+        }
+        if (peer.validatesFaster() && (validation.index() > 0 || activities.nanosIn(Part.VALIDATOR) >= PERIOD_NANOS)) {
+            return Optional.of(Part.VALIDATOR);
         }
         boolean isSlower = stateSampleNanos >= Math.max(floorNanos, SLOW_FACTOR * peer.stateLagNanos())
                 && (busyPercent >= 2 * peer.stateBusyPercent() || stateSampleNanos >= toleranceNanos);
@@ -231,6 +241,11 @@ public final class Vitals {
         return activities.nanosIn(Part.SNAPSHOT) > 0 && conditions.isCheckpointing();
     }
 
+    /** See {@link Conditions#isCopyStalled}. */
+    public boolean isCopyStalled() {
+        return conditions.isCopyStalled();
+    }
+
     /**
      * Whether this leader's state is saturated, and a follower that is nearly as fast is about to have a problem. Under lasting overload it would fall
      * behind without bound. A sick follower holds up no command.
@@ -270,23 +285,24 @@ public final class Vitals {
         activities.lasting(toleranceNanos).stream()
                 .filter(call -> !call.blocksCommands || call.part == Part.VALIDATOR)
                 .forEach(call -> add(findings, describe(call)));
+        now.slow.ifPresent(part -> add(findings, part.finding(self, false, describeSlow(part, now))));
         if (activities.validatingNanos() >= toleranceNanos) {
             add(
                     findings,
                     Part.VALIDATOR.finding(
                             self,
                             false,
-                            "validates commands without a break, which limits their rate: if the validator is slow only there, transfer the leadership"));
+                            "validates commands without a break, which limits their rate: make the validator faster"));
         }
-        now.slow.ifPresent(part -> add(
-                findings,
-                part.finding(
-                        self,
-                        false,
-                        "is much slower than another member at " + part.activity() + ": entries wait "
-                                + inWords(part == Part.LOG ? now.logLag : now.stateLag)
-                                + "; check its disk and CPUs")));
         return findings;
+    }
+
+    private static String describeSlow(Part part, Measured now) {
+        return "is much slower than another member at " + part.activity()
+                + (part == Part.VALIDATOR
+                        ? ": check what its validator waits for"
+                        : ": entries wait " + inWords(part == Part.LOG ? now.logLag : now.stateLag)
+                                + "; check its disk and CPUs");
     }
 
     /** Names the cause and not its effects: a hung call also makes entries wait, and the member fall behind. */
@@ -356,7 +372,9 @@ public final class Vitals {
                 now.slow.isPresent(),
                 hasResigned,
                 isOutvoted(),
-                findings);
+                findings,
+                validation,
+                activities.probe().wasFaster() && activities.nanosIn(Part.VALIDATOR) < PERIOD_NANOS);
     }
 
     private static String inWords(long nanos) {

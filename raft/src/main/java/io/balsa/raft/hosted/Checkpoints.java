@@ -15,6 +15,11 @@ public interface Checkpoints {
         return false;
     }
 
+    /** Whether commands wait for a copy of the store that hardly grows. Never blocks. */
+    default boolean isCopyStalled() {
+        return false;
+    }
+
     /**
      * What the storage needs of its node.
      *

@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.Message;
@@ -8,6 +9,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
@@ -65,6 +67,7 @@ final class DriverHealth {
 
     private boolean waitsForFollower;
     private boolean hasCopied;
+    private boolean isSecondCopy;
 
     private volatile List<Health.Finding> ofOthers = List.of();
 
@@ -145,13 +148,18 @@ final class DriverHealth {
 
     /**
      * Whether this leader lags only because it has copied its store for a follower. A successor would have to begin that again, and the follower would
-     * never catch up.
+     * never catch up. If the copy stalls, one successor gets a try, since the store may be as slow on all members.
      */
     private boolean staysForCheckpoint() {
         hasCopied = followers.live().stream()
                         .anyMatch(follower -> follower.progress.mode().equals("SNAPSHOT"))
                 && (vitals.waitsForCheckpoint() || (hasCopied && vitals.isSlow() && !vitals.isStateHung()));
-        return hasCopied && !vitals.hasCheckpointProblem();
+        isSecondCopy = hasCopied
+                && (isSecondCopy
+                        || followers.live().stream()
+                                .flatMap(follower -> follower.report.stream())
+                                .anyMatch(HealthReport::hasResigned));
+        return hasCopied && !vitals.hasCheckpointProblem() && (isSecondCopy || !vitals.isCopyStalled());
     }
 
     /** Whether this member must pass its state to no other. */
@@ -205,6 +213,7 @@ final class DriverHealth {
         } else if (core.leader().equals(Optional.of(from))) {
             ofLeader = Optional.of(report);
             leaderAppliedIndex = report.appliedIndex();
+            probeValidator(report.validation());
             ofOthers = report.findings().stream()
                     .filter(finding -> !finding.member().equals(self))
                     .toList();
@@ -215,12 +224,25 @@ final class DriverHealth {
         }
     }
 
+    private void probeValidator(ValidatorProbe.Sample sample) {
+        long index = sample.index();
+        if (index > 0 && index >= core.firstIndex() && index <= core.persistedIndex()) {
+            applier.activities()
+                    .probe()
+                    .validator()
+                    .ifPresent(validator -> logWriter.reader().read(index, index, Long.MAX_VALUE).stream()
+                            .filter(entry -> entry.type() == EntryType.COMMAND)
+                            .forEach(entry -> validator.accept(entry.payload(), sample.nanos())));
+        }
+    }
+
     void unreachable(NodeId peer) {
         followers.forget(peer);
     }
 
     void roleChanged(Ready.RoleChange change) {
         followers.clear();
+        applier.activities().probe().forget();
         ofLeader = Optional.empty();
         ofOthers = List.of();
         if (change.role() == Role.LEADER) {

@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.LogReader;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.LogStorage;
@@ -120,6 +121,11 @@ final class LogWriter implements Task {
     /** The syncs that covered the appends of this writer. */
     SyncWatch syncs() {
         return syncs;
+    }
+
+    /** For the driver, which may read durable entries. */
+    LogReader reader() {
+        return log;
     }
 
     /** The last append that is durable, 0 before the first. */

@@ -54,4 +54,9 @@ final class NodeConditions implements Vitals.Conditions {
     public boolean isCheckpointing() {
         return checkpoints().filter(Checkpoints::isCheckpointing).isPresent();
     }
+
+    @Override
+    public boolean isCopyStalled() {
+        return checkpoints().filter(Checkpoints::isCopyStalled).isPresent();
+    }
 }

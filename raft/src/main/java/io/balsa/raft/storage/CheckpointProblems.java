@@ -18,12 +18,17 @@ final class CheckpointProblems {
     private static final long MIN_TIMEOUT_SECONDS = 30;
     private static final long MIN_BYTES_PER_SECOND = 4 << 20;
 
+    /** A copy has stalled if it has not grown at that rate for this long. A sync at its end takes a while, and a leader must go within 10 s. */
+    private static final long STALL_SECONDS = 8;
+
     private final Clock clock;
     private final String wayOut;
 
     private boolean isRunning;
     private long beganNanos;
     private long timeoutSeconds;
+    private long progressBytes;
+    private long progressNanos;
 
     /** 0 unless the last attempt has failed. */
     private long backoffNanos;
@@ -59,7 +64,20 @@ final class CheckpointProblems {
     synchronized void began(long storeBytes) {
         isRunning = true;
         beganNanos = clock.nanoTime();
+        progressBytes = 0;
+        progressNanos = beganNanos;
         timeoutSeconds = MIN_TIMEOUT_SECONDS + storeBytes / MIN_BYTES_PER_SECOND;
+    }
+
+    synchronized void copied(long bytes) {
+        if (bytes - progressBytes >= STALL_SECONDS * MIN_BYTES_PER_SECOND) {
+            progressBytes = bytes;
+            progressNanos = clock.nanoTime();
+        }
+    }
+
+    synchronized boolean isStalled() {
+        return isRunning && clock.nanoTime() - progressNanos > TimeUnit.SECONDS.toNanos(STALL_SECONDS);
     }
 
     synchronized void ended() {

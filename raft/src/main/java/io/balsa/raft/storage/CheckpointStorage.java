@@ -47,6 +47,9 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private volatile long checkpointBytes;
     private volatile boolean isStopping;
 
+    /** Where the applier is copying the store to, or null. */
+    private volatile Path copy;
+
     /** The trial of a received checkpoint that has found the store in use. */
     private final AtomicReference<Postponed> postponed = new AtomicReference<>();
 
@@ -116,6 +119,11 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public boolean isCheckpointing() {
         return problems.isRunning();
+    }
+
+    @Override
+    public boolean isCopyStalled() {
+        return copy != null && problems.isStalled();
     }
 
     @Override
@@ -196,7 +204,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         checkpointBytes = storeBytes;
         problems.began(storeBytes);
         CheckpointAttempt attempt = new CheckpointAttempt(store, directory, sessions);
+        copy = attempt.files();
+        node.wakeup().run();
         attempt.begin();
+        copy = null;
         begun.set(new Begun(attempt, null));
         return true;
     }
@@ -224,6 +235,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
 
     @Override
     public long work() {
+        Path growing = copy;
+        if (growing != null) {
+            problems.copied(StoreDirectory.sizeOf(growing));
+        }
         Begun next = begun.get();
         if (next != null && next.metadata() != null) {
             machine.readConcurrently(open -> {
@@ -242,7 +257,9 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         if (dueNanos <= 0) {
             node.takeSnapshot().run();
         }
-        return holdsCheckpoints || retry != null || dueNanos != Long.MAX_VALUE ? POLL_NANOS : Long.MAX_VALUE;
+        return holdsCheckpoints || growing != null || retry != null || dueNanos != Long.MAX_VALUE
+                ? POLL_NANOS
+                : Long.MAX_VALUE;
     }
 
     private void finish(CheckpointAttempt attempt, SnapshotMetadata metadata) {

@@ -15,7 +15,7 @@ class HealthReportTest {
     private static final HealthReport REPORT = with(List.of(Part.LOG.finding(N1, true, "hangs")));
 
     private static HealthReport with(List<Health.Finding> findings) {
-        return new HealthReport(7, 8, 9, 100, true, false, true, findings);
+        return new HealthReport(7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true);
     }
 
     @Test

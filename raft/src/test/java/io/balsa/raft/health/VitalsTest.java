@@ -17,7 +17,17 @@ class VitalsTest {
     private final Vitals vitals = new Vitals(NodeId.of("n1"), Duration.ofMillis(500), activities, List::of);
 
     private static HealthReport follower(long lagMillis, int busyPercent, boolean isSlow) {
-        return new HealthReport(0, 0, lagMillis * MILLI, busyPercent, isSlow, false, false, List.of());
+        return new HealthReport(
+                0,
+                0,
+                lagMillis * MILLI,
+                busyPercent,
+                isSlow,
+                false,
+                false,
+                List.of(),
+                ValidatorProbe.Sample.NONE,
+                false);
     }
 
     /** An entry arrives each millisecond for 10 s, and waits this long. */
@@ -50,6 +60,28 @@ class VitalsTest {
         HealthReport follower = follower(other, 100, isSlow);
         run(own, follower);
         assertThat(vitals.shouldWaitFor(follower)).isEqualTo(waits);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 100, 1, true", "5, 500, 0, true", "100, 100, 50, false", "20, 20, 0, false", "0, 500, 0, false"})
+    void aValidatorIsSlowOnlyIfItDelaysCommandsThatAFollowerValidatesMuchFaster(
+            long callMillis, long delayMillis, long followerMillis, boolean isSlow) {
+        Activities ofFollower = new Activities();
+        Vitals follower = new Vitals(NodeId.of("n2"), Duration.ofMillis(500), ofFollower, List::of);
+        for (int index = 1; index <= 10; index++) {
+            activities.probe().validated(index, callMillis * MILLI, delayMillis * MILLI);
+            vitals.state.observe(index, index - 1, index * Vitals.PERIOD_NANOS);
+            vitals.state.observe(index, index, index * Vitals.PERIOD_NANOS);
+            vitals.sample(
+                    new Vitals.Period(Vitals.PERIOD_NANOS, false, false, false),
+                    List.of(follower.report(index, false, List.of())));
+            ofFollower
+                    .probe()
+                    .compared(
+                            followerMillis * MILLI,
+                            vitals.report(index, false, List.of()).validation().nanos());
+        }
+        assertThat(vitals.isSlow()).isEqualTo(isSlow);
     }
 
     @Test

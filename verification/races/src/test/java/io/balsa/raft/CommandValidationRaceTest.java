@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
+import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -23,7 +24,8 @@ class CommandValidationRaceTest extends RaceTest {
                 },
                 bytes -> {},
                 RaftOptions.DEFAULT,
-                new StateSlot(Runnable::run, null));
+                new StateSlot(Runnable::run, null),
+                new ValidatorProbe());
         threads.execute(validation::close);
         CompletableFuture<ClientResponse> response = validation.submit(command);
         threads.join();

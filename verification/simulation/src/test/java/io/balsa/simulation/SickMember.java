@@ -70,6 +70,9 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
 
     int sickCalls;
 
+    /** In each step its store suffers the fault, and copies 32 MiB. */
+    int checkpointSteps = 1;
+
     private final World world;
     private final SimulatedClock clock;
     private Optional<Site> sick = Optional.empty();

@@ -19,6 +19,7 @@ import io.balsa.simulation.SickMember.Site;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,8 +202,16 @@ final class SickStates {
 
         @Override
         public void checkpoint(Path target) throws IOException {
-            member.call(Site.CHECKPOINT);
-            Files.write(Files.createDirectory(target).resolve(FILE), position);
+            Files.createDirectory(target);
+            Path sparse = target.resolve("sparse");
+            try (RandomAccessFile copy = new RandomAccessFile(sparse.toFile(), "rw")) {
+                for (long step = 1; step <= member.checkpointSteps; step++) {
+                    member.call(Site.CHECKPOINT);
+                    copy.setLength(step << 25);
+                }
+            }
+            Files.delete(sparse);
+            Files.write(target.resolve(FILE), position);
         }
 
         @Override

@@ -183,17 +183,26 @@ class SimulatedSicknessTest {
         run(group, 20_000, () -> assertThat(late.node.status().snapshotIndex()).isZero());
     }
 
-    @Test
-    void aLeaderFinishesASlowCheckpointForAFollower() {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a large store, true, 3, 4000, 1, 20000",
+        "slow on all members, true, 1, 12000, 2, 28000",
+        "hung on the leader, false, 1, 25000, 1, 13000"
+    })
+    void aLeaderFinishesACheckpointForAFollowerUnlessItStalls(
+            String name, boolean isEverywhere, int steps, long stepMillis, int slowCopies, long servedMillis) {
         SickGroup group = new SickGroup(1, Product.DISK, 3, new CompactionPolicy(1_000, 1_000, 1));
         SickMember late = group.follower();
         late.isCutOff = true;
-        group.members.forEach(member -> member.sicken(Site.CHECKPOINT, 12_000));
+        for (SickMember member : isEverywhere ? group.members : List.of(group.leader())) {
+            member.checkpointSteps = steps;
+            member.sicken(Site.CHECKPOINT, stepMillis);
+        }
         group.every(200, 0, 30_000, group::write);
         group.at(3_000, () -> late.isCutOff = false);
-        run(group, 35_000, () -> group.requireServiceFrom(20_000));
+        run(group, 35_000, () -> group.requireServiceFrom(servedMillis));
         assertThat(group.members.stream().mapToInt(member -> member.sickCalls).sum())
-                .isEqualTo(1);
+                .isEqualTo(slowCopies * steps);
         assertThat(late.node.status().lastApplied())
                 .isEqualTo(group.leader().node.status().commitIndex());
     }

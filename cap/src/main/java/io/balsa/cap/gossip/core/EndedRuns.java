@@ -34,18 +34,29 @@ final class EndedRuns {
 
     private int timesShared;
 
+    /** Writes that this copy had no capacity for. If it closed their runs, the others would take them for removed. */
+    private VersionVector leftOut = VersionVector.EMPTY;
+
     EndedRuns(WriteIndex index) {
         this.index = index;
+    }
+
+    void leftOut(VersionVector writes) {
+        leftOut = leftOut.merge(writes);
     }
 
     /**
      * Looks once in each interval.
      *
      * @param seen what this node has seen
+     * @param hash of this copy
      * @param peers all other members
      * @return the ended runs of which all members have all writes, as the entries that may take their place
      */
-    VersionVector complete(VersionVector seen, Map<NodeId, MapPeer> peers) {
+    VersionVector complete(VersionVector seen, long hash, Map<NodeId, MapPeer> peers) {
+        leftOut = peers.values().stream().allMatch(peer -> peer.hash == hash)
+                ? VersionVector.EMPTY
+                : leftOut.beyond(seen);
         Map<NodeId, Candidate> found = new HashMap<>();
         VersionVector complete = VersionVector.EMPTY;
         for (NodeId node : nodes(seen)) {
@@ -53,7 +64,7 @@ final class EndedRuns {
             // Further runs of the node do not matter: there may be a new one in each interval.
             Replica last = before != null ? before.last() : new Replica(node, Math.max(1, seen.latestRun(node)) - 1);
             VersionVector ended = seen.upTo(last);
-            if (!isComplete(last, ended, seen, peers)) {
+            if (leftOut.upTo(last).size() > 0 || !isComplete(last, ended, seen, peers)) {
                 continue;
             }
             boolean isSame = before != null && before.writes().equals(ended);

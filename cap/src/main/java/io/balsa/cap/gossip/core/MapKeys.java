@@ -124,10 +124,7 @@ final class MapKeys {
      * @param isNeeded whether a member may not know of it yet
      */
     List<String> forgettable(
-            int maxRemovals,
-            long removedBeforeMillis,
-            Predicate<VersionVector> mayGo,
-            Predicate<VersionVector> isNeeded) {
+            int maxRemovals, long removedBeforeMillis, Predicate<VersionVector> mayGo, Predicate<Versions> isNeeded) {
         List<String> gone = new ArrayList<>();
         // Down to half of the limit, so that this walk does not follow each removal.
         long excessBytes = hasTooManyRemoved() ? removedBytes - capacity.maxRemovedBytes() / 2 : 0;
@@ -136,7 +133,7 @@ final class MapKeys {
             boolean isOld = tombstone.getValue() <= removedBeforeMillis
                     || removed.size() - gone.size() > maxRemovals
                     || excessBytes > 0;
-            if (mayGo.test(versions.history()) && (isOld || !isNeeded.test(versions.history()))) {
+            if (mayGo.test(versions.history()) && (isOld || !isNeeded.test(versions))) {
                 gone.add(tombstone.getKey());
                 excessBytes -= bytesOf(tombstone.getKey(), versions);
             }

@@ -7,6 +7,10 @@ final class MapPeer {
     VersionVector seen = VersionVector.EMPTY;
     /** Whether it said so since the last look at ended runs. A member that is silent may have more by now. */
     boolean isHeard;
+
+    /** The hash of its copy, as it last reported. */
+    long hash;
+
     /** The number of this replica's last write that was sent to it. */
     long sent;
     /** The writes that this replica had when the peer last asked. If the peer lacks one of them when it asks again, that was lost. */

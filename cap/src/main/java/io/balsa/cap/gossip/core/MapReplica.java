@@ -384,6 +384,7 @@ public final class MapReplica {
         if (message instanceof Digest digest) {
             peer.seen = digest.seen();
             peer.isHeard = true;
+            peer.hash = digest.hash();
             clock.heard(from, digest.wallMillis());
             leaveFuture();
             follow(digest.time());
@@ -512,6 +513,7 @@ public final class MapReplica {
                 merge(item);
             } else {
                 isComplete = false;
+                endedRuns.leftOut(item.versions().history());
             }
         }
         return isComplete;
@@ -596,7 +598,7 @@ public final class MapReplica {
 
     /** Of writes that all members have seen, only one number for each node is kept. */
     private void joinEndedRuns() {
-        VersionVector complete = endedRuns.complete(seen, peers);
+        VersionVector complete = endedRuns.complete(seen, hash(), peers);
         endedRuns.shared(seen).forEach(this::see);
         share(endedRuns.toShare(seen, peers));
         peers.forEach(this::tellOfLaterRun);
@@ -706,11 +708,20 @@ public final class MapReplica {
                 options.maxRemovals(),
                 nowMillis - options.removalMillis(),
                 seen::containsAll,
-                history -> !haveSeen(history));
+                versions -> !haveSeen(versions.history()) || isUnknownToHiddenWriter(versions));
         gone.forEach(key -> {
             forgotten = forgotten.merge(keys.get(key).history());
             store(key, null);
         });
+    }
+
+    /** A writer counts its own write as seen, but must still get the tombstone that hides it. See {@link #hiddenByAnotherRun}. */
+    private boolean isUnknownToHiddenWriter(Versions tombstone) {
+        return tombstone
+                .nodeWithHiddenRun()
+                .map(peers::get)
+                .filter(writer -> writer.hash != hash())
+                .isPresent();
     }
 
     private boolean haveSeen(VersionVector history) {

@@ -1,8 +1,10 @@
 package io.balsa.cap.gossip.core;
 
+import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -92,6 +94,15 @@ public record Versions(VersionVector history, List<Version> present) {
                         .filter(version -> !version.isRemoval())
                         .map(version -> version.dot().replica())
                         .anyMatch(writer -> writer.node().equals(run.node()) && !writer.equals(run));
+    }
+
+    /** The node that wrote a present version, if a later run of it has written the key too. */
+    Optional<NodeId> nodeWithHiddenRun() {
+        return present.stream()
+                .map(version -> version.dot().replica())
+                .filter(writer -> history.latestRun(writer.node()) > writer.run())
+                .map(Replica::node)
+                .findFirst();
     }
 
     boolean has(Dot dot) {

@@ -33,7 +33,16 @@ class MapReplicaRandomTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1443, false", "869, false"})
+    @CsvSource({
+        "1443, false",
+        "869, false",
+        "630, false",
+        "1605, false",
+        "1503, true",
+        "1527, true",
+        "1541, true",
+        "1951, true"
+    })
     void seedsThatHaveFailedPass(long seed, boolean mayBeFull) {
         assertThat(SimulatedMaps.violation(seed, mayBeFull)).isEmpty();
     }

@@ -11,6 +11,7 @@ import io.balsa.server.support.AcknowledgedWrites;
 import io.balsa.server.support.Agreement;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.FailingDisk;
+import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarCluster;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.NodeView;
@@ -48,7 +49,9 @@ class DiskFaultIT {
 
     @BeforeAll
     static void start() {
-        cluster = JarCluster.start(directory, 3);
+        cluster = JarCluster.of(directory, 3);
+        cluster.runAsInstalled();
+        cluster.startAll();
         Agreement.await(cluster);
     }
 
@@ -167,6 +170,9 @@ class DiskFaultIT {
                             .contains("the disk of its log"));
             assertThat(health.exitCode()).as(health.err()).isEqualTo(ExitCode.UNHEALTHY.code());
             assertThat(health.out()).contains("node " + hung + " has ");
+            HttpApiClient http = HttpApiClient.of(cluster.httpAddress(leader));
+            await().atMost(JarProcess.PATIENCE)
+                    .until(() -> http.get("/v1/health?survives=1").status() == 503);
             await().atMost(JarProcess.PATIENCE)
                     .until(() -> cluster.node(hung).err().contains("the disk of its log"));
             assertThat(disk.files()).as("syncs that came back").isEmpty();

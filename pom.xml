@@ -100,8 +100,8 @@
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- What Balsa is measured against: dependencies of bench alone. -->
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-    <microraft.version>0.7</microraft.version>
-    <sofa-jraft.version>1.3.15.bugfix</sofa-jraft.version>
+    <microraft.version>0.9</microraft.version>
+    <sofa-jraft.version>1.4.1</sofa-jraft.version>
     <ratis.version>3.3.0</ratis.version>
     <aeron.version>1.51.0</aeron.version>
     <zookeeper.version>3.9.6</zookeeper.version>

@@ -33,6 +33,17 @@ public interface ClosedLoop {
      */
     void operate(Window.Operation operation, Latencies latencies);
 
-    /** Starts no more, and waits until nothing is under way, a minute at most. */
+    /** How many operations are in flight at most. */
+    int outstanding();
+
+    /** A new loop of the same kind. */
+    ClosedLoop resized(int count);
+
+    /** Skips the operations that completed since the last call of {@link #operate}, and returns their number. */
+    default long skipCompleted() {
+        return 0;
+    }
+
+    /** Starts no more until the next {@link #operate}, and waits until nothing is under way, a minute at most. */
     void drain() throws TimeoutException;
 }

@@ -28,21 +28,34 @@ public final class ContinuationLoop implements ClosedLoop {
         this.outstanding = outstanding;
     }
 
-    /** Starts the first operations, and does not wait. */
-    public void begin(Window.Operation operation, Latencies latencies) {
+    @Override
+    public int outstanding() {
+        return outstanding;
+    }
+
+    @Override
+    public ClosedLoop resized(int count) {
+        return new ContinuationLoop(count);
+    }
+
+    @Override
+    public long skipCompleted() {
+        known = over();
+        long skipped = known - counted;
+        counted = known;
+        return skipped;
+    }
+
+    private void begin(Window.Operation operation, Latencies latencies) {
         begun = true;
+        ended = false;
         underWay.set(outstanding);
         for (int i = 0; i < outstanding; i++) {
             start(operation, latencies);
         }
     }
 
-    /**
-     * How many operations are over.
-     *
-     * @throws IllegalStateException if one has failed
-     */
-    public long over() {
+    private long over() {
         checkNoFailure();
         return over.get();
     }
@@ -82,6 +95,7 @@ public final class ContinuationLoop implements ClosedLoop {
     @Override
     public void drain() throws TimeoutException {
         ended = true;
+        begun = false;
         long began = System.nanoTime();
         while (underWay.get() > 0) {
             if (System.nanoTime() - began >= DRAIN_NANOS) {

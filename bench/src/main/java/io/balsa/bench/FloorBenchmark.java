@@ -1,5 +1,6 @@
 package io.balsa.bench;
 
+import io.balsa.bench.parts.PlainFileBatches;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,11 +8,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -62,7 +60,7 @@ public class FloorBenchmark {
     /** Files with allocated blocks. Each is synced by its own thread. */
     @State(Scope.Benchmark)
     public static class Files {
-        private static final int FILE_BYTES = 32 << 20;
+
         private static final int ENTRY_BYTES = 160;
 
         @Param({"1", "3"})
@@ -72,7 +70,7 @@ public class FloorBenchmark {
         public int entries;
 
         private final List<Callable<Void>> syncs = new ArrayList<>();
-        private final List<FileChannel> channels = new ArrayList<>();
+        private final List<PlainFileBatches> opened = new ArrayList<>();
         private ScratchDirectory directory;
         private ExecutorService threads;
 
@@ -82,50 +80,23 @@ public class FloorBenchmark {
             directory = ScratchDirectory.create();
             threads = Executors.newFixedThreadPool(files);
             for (int i = 0; i < files; i++) {
-                FileChannel channel = create(directory.path().resolve("file" + i));
-                channels.add(channel);
-                syncs.add(new Sync(channel, entries * ENTRY_BYTES));
+                PlainFileBatches file =
+                        PlainFileBatches.open(directory.path().resolve("file" + i), entries * ENTRY_BYTES);
+                opened.add(file);
+                syncs.add(() -> {
+                    file.writeBatch();
+                    return null;
+                });
             }
-        }
-
-        /** A file with allocated blocks. */
-        private static FileChannel create(Path file) throws IOException {
-            FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            channel.write(ByteBuffer.allocateDirect(FILE_BYTES), 0);
-            channel.force(true);
-            return channel;
         }
 
         @TearDown(Level.Trial)
         public void close() throws IOException {
             threads.shutdown();
-            for (FileChannel channel : channels) {
-                channel.close();
+            for (PlainFileBatches file : opened) {
+                file.close();
             }
             directory.delete();
-        }
-    }
-
-    /** Writes a batch and waits until it is on the disk. */
-    private static final class Sync implements Callable<Void> {
-        private final FileChannel channel;
-        private final ByteBuffer batch;
-        private long position;
-
-        Sync(FileChannel channel, int bytes) {
-            this.channel = channel;
-            this.batch = ByteBuffer.allocateDirect(bytes);
-        }
-
-        @Override
-        public Void call() throws IOException {
-            channel.write(batch.clear(), position);
-            channel.force(false);
-            position += batch.capacity();
-            if (position + batch.capacity() > Files.FILE_BYTES) {
-                position = 0;
-            }
-            return null;
         }
     }
 
@@ -197,20 +168,18 @@ public class FloorBenchmark {
     @State(Scope.Thread)
     public static class OwnFile {
         private ScratchDirectory directory;
-        private FileChannel channel;
-        private Sync sync;
+        private PlainFileBatches batches;
 
         /** Makes the file. */
         @Setup(Level.Trial)
         public void open() throws IOException {
             directory = ScratchDirectory.create();
-            channel = Files.create(directory.path().resolve("file"));
-            sync = new Sync(channel, BANDWIDTH_BYTES);
+            batches = PlainFileBatches.open(directory.path().resolve("file"), BANDWIDTH_BYTES);
         }
 
         @TearDown(Level.Trial)
         public void close() throws IOException {
-            channel.close();
+            batches.close();
             directory.delete();
         }
     }
@@ -220,7 +189,7 @@ public class FloorBenchmark {
     @Threads(WRITTEN_FILES)
     public void writeBandwidth(OwnFile file) throws IOException {
         long began = System.nanoTime();
-        file.sync.call();
+        file.batches.writeBatch();
         Latencies.current().record(System.nanoTime() - began);
     }
 

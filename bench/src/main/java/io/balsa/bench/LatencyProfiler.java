@@ -3,15 +3,19 @@ package io.balsa.bench;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.infra.IterationParams;
 import org.openjdk.jmh.profile.InternalProfiler;
 import org.openjdk.jmh.results.AggregationPolicy;
+import org.openjdk.jmh.results.Aggregator;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
-import org.openjdk.jmh.results.ScalarResult;
+import org.openjdk.jmh.results.ResultRole;
+import org.openjdk.jmh.runner.IterationType;
 
 /** Adds the percentiles of latency and the {@link Findings} to JMH's results: {@code -prof io.balsa.bench.LatencyProfiler}. */
 public final class LatencyProfiler implements InternalProfiler {
@@ -19,6 +23,9 @@ public final class LatencyProfiler implements InternalProfiler {
 
     /** A profiler lives as long as a trial. */
     private boolean begun;
+
+    private final Histogram latencies = new Histogram(3);
+    private int measured;
 
     @Override
     public String getDescription() {
@@ -37,23 +44,51 @@ public final class LatencyProfiler implements InternalProfiler {
     @Override
     public Collection<? extends Result<?>> afterIteration(
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
-        List<ScalarResult> results = new ArrayList<>();
+        List<Figure> results = new ArrayList<>();
         Findings.current()
                 .all()
-                .forEach((name, finding) ->
-                        results.add(new ScalarResult(name, finding.value(), finding.unit(), AggregationPolicy.AVG)));
-        Histogram latencies = Latencies.current().take();
-        if (latencies.getTotalCount() > 0) {
-            results.add(scalar("p50", latencies.getValueAtPercentile(50)));
-            results.add(scalar("p90", latencies.getValueAtPercentile(90)));
-            results.add(scalar("p99", latencies.getValueAtPercentile(99)));
-            results.add(scalar("p99.9", latencies.getValueAtPercentile(99.9)));
-            results.add(scalar("max", latencies.getMaxValue()));
+                .forEach((name, finding) -> results.add(new Figure(name, finding.value(), finding.unit())));
+        if (iteration.getType() == IterationType.MEASUREMENT) {
+            latencies.add(Latencies.current().take());
+            if (++measured == iteration.getCount()) {
+                percentiles(latencies)
+                        .forEach((name, nanos) -> results.add(new Figure(name, nanos / NANOS_PER_MICRO, "us")));
+            }
         }
         return results;
     }
 
-    private static ScalarResult scalar(String name, long nanos) {
-        return new ScalarResult(name, nanos / NANOS_PER_MICRO, "us", AggregationPolicy.AVG);
+    /** Only those with at least ten samples above them. */
+    static Map<String, Long> percentiles(Histogram latencies) {
+        Map<String, Long> supported = new TreeMap<>();
+        Map.of("50", 20, "90", 100, "99", 1_000, "99.9", 10_000).forEach((percent, minSamples) -> {
+            if (latencies.getTotalCount() >= minSamples) {
+                supported.put("p" + percent, latencies.getValueAtPercentile(Double.parseDouble(percent)));
+            }
+        });
+        if (latencies.getTotalCount() > 0) {
+            supported.put("max", latencies.getMaxValue());
+        }
+        return supported;
+    }
+
+    /** A mean over the iterations that have it. JMH's {@code ScalarResult} would count the others as zero. */
+    private static final class Figure extends Result<Figure> {
+        private static final long serialVersionUID = 1;
+
+        Figure(String name, double value, String unit) {
+            super(ResultRole.SECONDARY, name, of(value), unit, AggregationPolicy.AVG);
+        }
+
+        @Override
+        protected Aggregator<Figure> getThreadAggregator() {
+            return all -> new Figure(
+                    label, all.stream().mapToDouble(Figure::getScore).average().orElseThrow(), unit);
+        }
+
+        @Override
+        protected Aggregator<Figure> getIterationAggregator() {
+            return getThreadAggregator();
+        }
     }
 }

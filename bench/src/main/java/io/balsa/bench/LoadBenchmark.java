@@ -1,37 +1,55 @@
 package io.balsa.bench;
 
 import io.balsa.bench.replication.ReplicationGroup;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.infra.BenchmarkParams;
+import org.openjdk.jmh.infra.IterationParams;
+import org.openjdk.jmh.runner.IterationType;
 
 /**
- * Keeps a number of operations under way at a system that is started before a trial and ended after it. Each benchmark says
- * what to start, and what an operation is.
+ * Puts load on a system that is started and warmed up before a trial, and stopped after it. Each benchmark says what to start, and
+ * what an operation is. JMH's score is the rate of operations.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 3, time = 5)
-@Measurement(iterations = 3, time = 5)
+@Warmup(iterations = 1, time = 1)
+@Measurement(iterations = 5, time = 4)
 public abstract class LoadBenchmark extends OwnJvmBenchmark {
+    /** With fewer operations in flight, the JIT compilers would need minutes. */
+    protected static final int WARM_UP_OUTSTANDING = 256;
+
+    /** Operations per second, whose latency counts from when they were due; 0 for a closed loop. */
+    @Param("0")
+    public int rate;
+
     protected final Latencies latencies = Latencies.current();
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final Window.Operation submission = this::submit;
     private ClosedLoop loop;
+    private BenchmarkParams trial;
+    private Pace pace;
+    private ProcessCosts costs;
+    private long operations;
 
     /**
-     * Starts what is measured, and warms it up.
+     * Starts what is measured.
      *
      * @param directory empty, and deleted after the trial
      * @return the loop of the measurement
@@ -41,6 +59,19 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
     /** Starts an operation, and does not wait. */
     protected abstract void submit(ReplicationGroup.Completion completion);
 
+    /** Whether the warm-up may have more operations in flight than the measurement. */
+    protected boolean takesMoreLoad() {
+        return true;
+    }
+
+    /** Runs between the warm-up and JMH's first iteration. */
+    protected void warmedUp() {}
+
+    /** The class and method that JMH measures. */
+    protected final String name() {
+        return trial.getBenchmark();
+    }
+
     /** Closes a part after the trial, or when the start fails. The last part is closed first. */
     protected final <T extends AutoCloseable> T closeLater(T part) {
         parts.push(part);
@@ -49,24 +80,72 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
 
     /** Starts what is measured. */
     @Setup(Level.Trial)
-    public final void start() throws Exception {
+    public final void start(BenchmarkParams benchmark) throws Exception {
+        trial = benchmark;
         ScratchDirectory directory = ScratchDirectory.create();
         closeLater(directory::delete);
         try {
             loop = open(directory.path().toAbsolutePath());
+            warmUp();
+            warmedUp();
         } catch (Exception e) {
             closeParts();
             throw e;
         }
     }
 
-    /** Waits for what is under way, and ends everything. */
+    private void warmUp() throws IOException, TimeoutException {
+        int limit = WarmUp.limitSeconds();
+        ClosedLoop heavy = takesMoreLoad() ? loop.resized(Math.max(WARM_UP_OUTSTANDING, loop.outstanding())) : loop;
+        WarmUp first = WarmUp.run(() -> heavy.operate(submission, latencies), limit);
+        heavy.drain();
+        WarmUp last = first;
+        if (rate > 0) {
+            loop = new Window(loop.outstanding());
+            pace = new Pace(rate);
+        }
+        if (rate > 0 || heavy.outstanding() > loop.outstanding()) {
+            // A low load takes branches that the compiler has left out.
+            last = WarmUp.run(this::step, limit / 3);
+        } else {
+            first.reportStart();
+        }
+        Findings.current().put(WarmUp.FLAT, last.flat() ? 1 : 0, "");
+        Findings.current().put("warm-up", first.rates().size(), "s");
+    }
+
+    /** The load continues between iterations, but what completes there is not part of the score. */
+    @Setup(Level.Iteration)
+    public final void beginIteration(IterationParams iteration) throws IOException, TimeoutException {
+        if (costs == null && iteration.getType() == IterationType.MEASUREMENT) {
+            pauseForProfilers();
+            costs = new ProcessCosts(trial.id());
+            loop.skipCompleted();
+            operations = 0;
+            latencies.discard();
+        }
+        operations += loop.skipCompleted();
+        pace = rate > 0 ? new Pace(rate) : null;
+    }
+
+    /** Waits for the operations in flight, and stops everything. */
     @TearDown(Level.Trial)
     public final void end() throws Exception {
         try {
+            if (costs != null) {
+                pauseForProfilers();
+                costs.report(operations + loop.skipCompleted());
+            }
             loop.drain();
         } finally {
             closeParts();
+        }
+    }
+
+    /** Attaching to the servers takes seconds, in which no operation would be counted. */
+    private void pauseForProfilers() throws TimeoutException {
+        if (ServerProfilers.isAnyRequested()) {
+            loop.drain();
         }
     }
 
@@ -82,6 +161,11 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
 
     /** Lets the loop go on by one operation. */
     protected final void step() {
-        loop.operate(this::submit, latencies);
+        operations++;
+        if (pace != null && loop instanceof Window window) {
+            window.submit(submission, pace.awaitNext(), latencies);
+        } else {
+            loop.operate(submission, latencies);
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.bench;
 import io.balsa.bench.balsa.BalsaProduct;
 import io.balsa.bench.peer.Peers;
 import io.balsa.bench.replication.ReplicationProduct;
-import io.balsa.raft.adapter.LogStorageKind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,9 +12,7 @@ public final class Products {
 
     /** Balsa first, then its peers. */
     public static List<ReplicationProduct> all() {
-        List<ReplicationProduct> all = new ArrayList<>();
-        all.add(new BalsaProduct("balsa", LogStorageKind.SEGMENT));
-        all.add(new BalsaProduct("balsa-chronicle", LogStorageKind.CHRONICLE));
+        List<ReplicationProduct> all = new ArrayList<>(BalsaProduct.all());
         all.addAll(Peers.all());
         return List.copyOf(all);
     }

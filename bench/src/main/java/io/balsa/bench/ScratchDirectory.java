@@ -19,11 +19,14 @@ public final class ScratchDirectory {
         this.path = path;
     }
 
+    /** Not the system's directory for temporary files, which may be in memory. */
+    public static Path parent() {
+        return Path.of(System.getProperty("balsa.bench.directory", "target"));
+    }
+
     /** Makes an empty one. */
     public static ScratchDirectory create() throws IOException {
-        // Not the system's directory for temporary files, which may be in memory.
-        Path parent = Path.of(System.getProperty("balsa.bench.directory", "target"));
-        Files.createDirectories(parent);
+        Path parent = Files.createDirectories(parent());
         ScratchDirectory scratch = new ScratchDirectory(Files.createTempDirectory(parent, "bench-"));
         // JMH does not tear down what failed.
         Runtime.getRuntime().addShutdownHook(new Thread(scratch::deleteWhatIsLeft, "deletes-scratch-directory"));

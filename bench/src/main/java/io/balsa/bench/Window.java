@@ -13,14 +13,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Window implements ClosedLoop {
     private static final long LOOK_NANOS = 100_000_000;
-    /** How many operations {@link #warmUp(Operation, Latencies)} keeps under way. */
-    public static final int WARM_UP_OUTSTANDING = 256;
 
-    private static final int LONG_WARM_UPS = 3;
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(60);
-
-    /** Seconds; tests set it to 0. */
-    private static final String WARM_UP_PROPERTY = "balsa.bench.warmUpSeconds";
 
     private final int outstanding;
     private final AtomicInteger underWay = new AtomicInteger();
@@ -36,50 +30,14 @@ public final class Window implements ClosedLoop {
         this.outstanding = outstanding;
     }
 
-    /** How long {@link #warmUp} takes. */
-    public static long warmUpSeconds() {
-        return Long.getLong(WARM_UP_PROPERTY, 6);
+    @Override
+    public int outstanding() {
+        return outstanding;
     }
 
-    /**
-     * Keeps many operations under way for a while, so that the JVM compiles what is to be measured: one at a time would take minutes
-     * until then.
-     *
-     * @param latencies of which the operations leave no trace
-     */
-    public static void warmUp(Operation operation, Latencies latencies) throws TimeoutException {
-        warmUp(operation, WARM_UP_OUTSTANDING, latencies);
-    }
-
-    /**
-     * Like {@link #warmUp(Operation, Latencies)}, for operations of which only a limited number can be under way.
-     *
-     * @param outstanding how many are under way at most
-     */
-    public static void warmUp(Operation operation, int outstanding, Latencies latencies) throws TimeoutException {
-        Window window = new Window(outstanding);
-        long began = System.nanoTime();
-        long nanos = TimeUnit.SECONDS.toNanos(warmUpSeconds());
-        while (System.nanoTime() - began < nanos) {
-            window.submit(operation, latencies);
-        }
-        window.drain();
-        latencies.discard();
-    }
-
-    /**
-     * Like {@link #warmUp(Operation, int, Latencies)}, three times: where there is more to compile, or more than
-     * one JVM that does.
-     */
-    public static void warmUpLong(Operation operation, int outstanding, Latencies latencies) throws TimeoutException {
-        for (int i = 0; i < LONG_WARM_UPS; i++) {
-            warmUp(operation, outstanding, latencies);
-        }
-    }
-
-    /** How long {@link #warmUpLong} takes. */
-    public static long longWarmUpSeconds() {
-        return LONG_WARM_UPS * warmUpSeconds();
+    @Override
+    public ClosedLoop resized(int count) {
+        return new Window(count);
     }
 
     /** Something that is started, and is over later. */

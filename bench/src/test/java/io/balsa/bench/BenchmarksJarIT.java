@@ -53,7 +53,6 @@ class BenchmarksJarIT {
         assertThat(run("-l"))
                 .contains(
                         "io.balsa.bench.ReplicationBenchmark.replicate",
-                        "io.balsa.bench.OpenLoopBenchmark.replicate",
                         "io.balsa.bench.FloorBenchmark.sync",
                         "io.balsa.bench.parts.LogBenchmark.appendAndSync",
                         "io.balsa.bench.growth.GroupsBenchmark.replicate",
@@ -93,6 +92,16 @@ class BenchmarksJarIT {
         assertThat(output.lines().filter(line -> line.matches("ReplicationBenchmark\\.replicate +FSYNC .* ops/s")))
                 .as(output)
                 .hasSize(3);
-        assertThat(output).contains("replicate:p99.9");
+        assertThat(output).contains("replicate:max");
+    }
+
+    @Test
+    void findsTheServersJarAndProfilesTheServers() throws IOException, InterruptedException {
+        String output = run(
+                "PutBenchmark -p backend=NATIVE -p outstanding=16 -wi 0 -i 1 -r 1s -foe true -prof jfr -jvmArgsAppend -Dbalsa.bench.warmUpSeconds=0"
+                        .split(" ", -1));
+
+        assertThat(output).containsPattern("ClusterBenchmark.operate +NATIVE .* PUT ");
+        assertThat(directory).isDirectoryRecursivelyContaining("glob:**/server-3.jfr");
     }
 }

@@ -29,9 +29,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  */
 @Tag("slow")
 @Tag("full")
-public class BenchmarksTest {
+class BenchmarksTest {
     /** What may not happen at all, and the share of a client that is served last. */
-    private static final Set<String> MAY_BE_ZERO = Set.of("fullCollections", "leastShare");
+    private static final Set<String> MAY_BE_ZERO = Set.of("fullCollections", "leastShare", WarmUp.FLAT, "warm-up");
 
     @TempDir
     private Path jars;
@@ -61,20 +61,19 @@ public class BenchmarksTest {
             delimiter = '|',
             textBlock =
                     """
-            FloorBenchmark                          |                                                          | p50 p90 p99 p99.9 max
-            OpenLoopBenchmark                       | product=balsa rate=500 durability=FSYNC network=TCP      | p50 p90 p99 p99.9 max
-            OpenLoopBenchmark                       | product=microraft durability=MEMORY network=SAME_JVM     | p50
-            ReplicationBenchmark                    | product=balsa outstanding=16 payloadBytes=128            | p50 p90 p99 p99.9 max
+            FloorBenchmark                          |                                                          | max
+            ReplicationBenchmark                    | outstanding=256 product=balsa rate=500 durability=FSYNC network=TCP | max
+            ReplicationBenchmark                    | product=balsa outstanding=16 payloadBytes=128            | max
             ReplicationBenchmark                    | product=balsa-chronicle outstanding=1 durability=FSYNC network=TCP payloadBytes=128 |
             ReplicationBenchmark                    | product=microraft outstanding=16 durability=MEMORY network=SAME_JVM payloadBytes=128 |
-            growth.NodesBenchmark                   | nodes=1,5                                                |
+            ReplicationBenchmark                    | product=balsa outstanding=16 nodes=1,5                   |
             growth.GroupsBenchmark                  | groups=5 outstanding=16                                  |
             growth.GroupsBenchmark                  | groups=2 outstanding=16 durability=FSYNC log=OWN         |
             growth.ObjectsBenchmark                 | objects=100000                                           | bytesPerObject
             growth.KeysBenchmark                    | keys=100000                                              | bytesPerKey
             growth.AllocationBenchmark              | outstanding=16                                           | leaderBytes clientBytes othersBytes
             growth.SmallHeapBenchmark               | outstanding=64                                           | fullCollections inUse
-            parts.LogBenchmark                      | entries=16                                               | p50 p99.9
+            parts.LogBenchmark                      | entries=16                                               | max
             parts.LogReopenBenchmark                | entries=1000                                             |
             parts.LogRollBenchmark                  | log=SEGMENT                                              |
             parts.CodecBenchmark                    |                                                          |
@@ -93,13 +92,13 @@ public class BenchmarksTest {
             cap.RateLimitBenchmark                  |                                                          |
             cluster.ClusterBenchmark                | operation=LOCK outstanding=16                            |
             cluster.TwoGroupsBenchmark              | work=TRANSACTION outstanding=16                          |
-            keyvalue.PutBenchmark                   | backend=NATIVE outstanding=16                            | p50 p99.9
-            keyvalue.TransactionBenchmark           | backend=NATIVE outstanding=16 keys=2                     | p50 p99.9
+            cluster.ClusterBenchmark                | operation=STRONG_GET backend=NATIVE outstanding=16       | max
+            cluster.ClusterBenchmark                | operation=PUT backend=NATIVE outstanding=16 keys=2       | max
             keyvalue.KeyWatchersBenchmark           | backend=NATIVE watchers=100 clients=2                    |
-            lock.LockBenchmark                      | backend=NATIVE outstanding=16                            | p50 p99.9
-            lock.ContendedLockBenchmark             | backend=NATIVE clients=4                                 | p50 leastShare mostShare longestWait
+            lock.LockBenchmark                      | backend=NATIVE outstanding=16                            | max
+            lock.ContendedLockBenchmark             | backend=NATIVE clients=4                                 | max leastShare mostShare longestWait
             lock.RenewalBenchmark                   | backend=NATIVE outstanding=16                            |
-            discovery.DiscoverBenchmark             | backend=NATIVE outstanding=16 request=REGISTER           | p50 p99.9
+            discovery.DiscoverBenchmark             | backend=NATIVE outstanding=16 request=REGISTER           | max
             discovery.WatchersBenchmark             | backend=NATIVE watchers=100 clients=2                    |
             discovery.FullListBenchmark             | instances=2000                                           |
             discovery.LocalCopyBenchmark            | instances=10                                             |
@@ -117,7 +116,7 @@ public class BenchmarksTest {
     }
 
     /** Runs the benchmarks whose names match, and returns the figures of each trial. */
-    public static Collection<RunResult> run(String benchmark, String... parameters) throws RunnerException {
+    private static Collection<RunResult> run(String benchmark, String... parameters) throws RunnerException {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include("^io.balsa.bench." + benchmark)
                 .forks(0)
@@ -131,7 +130,7 @@ public class BenchmarksTest {
             // Not for a fixed time, which a busy machine may need for a single operation.
             options.mode(Mode.SingleShotTime).measurementBatchSize(100);
         }
-        if (benchmark.contains("OpenLoop")) {
+        if (List.of(parameters).contains("rate=500")) {
             // It does not wait for answers, and needs at least one.
             options.measurementTime(TimeValue.seconds(1));
         }

@@ -229,10 +229,7 @@ public final class BalsaGroup implements ReplicationGroup {
 
     @Override
     public void submit(byte[] command, Completion completion) {
-        submit(leader, command, completion);
-    }
 
-    static void submit(RaftNode leader, byte[] command, Completion completion) {
         CompletableFuture<?> unused = leader.submit(new ClientRequest.Propose(command))
                 .whenComplete((response, failure) -> completion.done(
                         response instanceof ClientResponse.Applied

@@ -4,48 +4,76 @@ import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.ReplicationProduct;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.bench.replication.Setting.Network;
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.adapter.LogStorageKind;
-import java.util.Optional;
+import io.balsa.raft.storage.EncryptionKey;
+import io.balsa.raft.storage.EncryptionKeys;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** Balsa's Raft core with a state machine that counts, without what the coordination service puts on top. */
-public final class BalsaProduct implements ReplicationProduct {
-    private final String name;
-    private final LogStorageKind log;
-
-    public BalsaProduct(String name, LogStorageKind log) {
-        this.name = name;
-        this.log = log;
+/** One way to run Balsa's Raft with a state machine that counts. */
+public record BalsaProduct(String name, String configuration, Predicate<Setting> supported, Starter starter)
+        implements ReplicationProduct {
+    /** Starts a group. */
+    public interface Starter {
+        ReplicationGroup start(Setting setting) throws Exception;
     }
 
-    @Override
-    public String name() {
-        return name;
+    /** The core, the public API, and a floor for both. */
+    public static List<ReplicationProduct> all() {
+        EncryptionKeys keys = EncryptionKeys.of(EncryptionKey.parse("5a".repeat(32)));
+        return List.of(
+                core("balsa", "the default log", LogStorageKind.SEGMENT),
+                core("balsa-chronicle", "Chronicle Queue as its log on disk", LogStorageKind.CHRONICLE),
+                group("balsa-group", "default options", true, member -> {}),
+                group("follower", "commands proposed on a follower", false, member -> {}),
+                group("quick", "quickState() and quickContinuations()", true, member -> member.quickState()
+                        .quickContinuations()),
+                group("encrypted", "encryption at rest", true, member -> member.encryption(keys)),
+                new BalsaProduct(
+                        "bare",
+                        "No Raft: three members only send and sync each batch.",
+                        setting -> setting.equals(new Setting(3, Durability.FSYNC, Network.TCP, setting.directory())),
+                        setting -> new BareGroup(setting.directory())));
+    }
+
+    private static BalsaProduct core(String name, String with, LogStorageKind log) {
+        return new BalsaProduct(
+                name,
+                "The internal RaftNode, on one thread per node, with " + with + ".",
+                setting -> true,
+                setting -> BalsaGroup.start(setting, log));
+    }
+
+    private static BalsaProduct group(
+            String name, String with, boolean onLeader, Consumer<RaftGroup.Builder<?>> options) {
+        return new BalsaProduct(
+                name,
+                "The public RaftGroup with " + with + ".",
+                setting -> setting.network() == Network.TCP,
+                setting -> EmbeddedGroup.start(setting, onLeader, options));
+    }
+
+    /** The version of this build. */
+    public static String buildVersion() {
+        return Objects.requireNonNullElse(BalsaProduct.class.getPackage().getImplementationVersion(), "of this tree");
     }
 
     @Override
     public String version() {
-        return Optional.ofNullable(BalsaProduct.class.getPackage().getImplementationVersion())
-                .orElse("of this tree");
+        return buildVersion();
     }
 
-    @Override
-    public String configuration() {
-        return "RaftOptions.DEFAULT, but with room for 4096 commands of 16 KiB; a LoopTaskRunner on the one network thread of each node over TCP, on one thread for all"
-                + " within the JVM; snapshots as usual; "
-                + (log == LogStorageKind.SEGMENT
-                        ? "segment files, written past the kernel's cache where the file system allows it"
-                        : "Chronicle Queue")
-                + ", a CRC32C of each record and of each entry, one sync for each batch; all checks of invariants on. Commands by RaftNode.submit at the leader.";
-    }
-
-    /** Without a disk both kinds of log are the same memory. */
     @Override
     public boolean supports(Setting setting) {
-        return setting.durability() == Durability.FSYNC || log == LogStorageKind.SEGMENT;
+        return supported.test(setting);
     }
 
     @Override
     public ReplicationGroup start(Setting setting) throws Exception {
-        return BalsaGroup.start(setting, log);
+        return starter.start(setting);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.bench.balsa;
 
 import io.balsa.bench.peer.Deadline;
 import io.balsa.bench.replication.ReplicationGroup;
+import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.assembly.LocalPorts;
@@ -26,10 +27,10 @@ public final class BalsaShards implements ReplicationGroup {
     private BalsaShards() {}
 
     /** Returns when every group has a leader. */
-    public static BalsaShards start(int groups, Path directory) throws Exception {
+    public static BalsaShards start(int groups, Durability durability, Path directory) throws Exception {
         BalsaShards shards = new BalsaShards();
         try {
-            shards.openHosts(directory);
+            shards.openHosts(durability, directory);
             shards.startGroups(groups);
             return shards;
         } catch (Exception e) {
@@ -38,14 +39,16 @@ public final class BalsaShards implements ReplicationGroup {
         }
     }
 
-    private void openHosts(Path directory) throws Exception {
+    private void openHosts(Durability durability, Path directory) throws Exception {
         List<Integer> ports = LocalPorts.free(HOSTS);
         for (int i = 0; i < HOSTS; i++) {
-            RaftGroups.Builder host = RaftGroups.builder("n" + i).dataDirectory(directory.resolve("n" + i));
+            RaftGroups.Builder host = RaftGroups.builder("n" + i);
             for (int member = 0; member < HOSTS; member++) {
                 host.member("n" + member, "127.0.0.1:" + ports.get(member));
             }
-            hosts.add(host.open());
+            hosts.add(
+                    (durability == Durability.MEMORY ? host.inMemory() : host.dataDirectory(directory.resolve("n" + i)))
+                            .open());
         }
     }
 

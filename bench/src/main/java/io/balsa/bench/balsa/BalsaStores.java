@@ -82,20 +82,19 @@ public final class BalsaStores implements StoreGroup {
         return leader.read(RocksStore::directory).join();
     }
 
-    /**
-     * Closes the only member, and starts it again.
-     *
-     * @return the nanoseconds from the start until a linearizable read has found the key, less the store's own opening
-     */
-    public long restart(long key) {
+    /** Closes the only member. */
+    public void stop() {
         leader.close();
-        long began = System.nanoTime();
+    }
+
+    /** Starts it again, waits until a linearizable read finds the key, and returns the nanoseconds that the store took to open. */
+    public long restart(long key) {
         leader = describe(0).start();
         members.set(0, leader);
         if (!leader.read(store -> store.contains(key)).join()) {
             throw new IllegalStateException("the store has lost key " + key + " in a restart");
         }
-        return System.nanoTime() - began - leader.read(RocksStore::openingNanos).join();
+        return leader.read(RocksStore::openingNanos).join();
     }
 
     @Override

@@ -19,16 +19,18 @@ public final class EmbeddedGroup implements ReplicationGroup {
     private static final Duration START_LIMIT = Duration.ofMinutes(1);
 
     private final Deque<AutoCloseable> members = new ArrayDeque<>();
-    private RaftGroup<Counter> leader;
+    private RaftGroup<Counter> proposer;
 
     private EmbeddedGroup() {}
 
     /**
      * Starts the members; there is a leader when it returns.
      *
+     * @param onLeader whether commands are proposed on the leader, or on a follower
      * @param options changes the options of each member
      */
-    public static EmbeddedGroup start(Setting setting, Consumer<RaftGroup.Builder<?>> options) throws Exception {
+    public static EmbeddedGroup start(Setting setting, boolean onLeader, Consumer<RaftGroup.Builder<?>> options)
+            throws Exception {
         EmbeddedGroup group = new EmbeddedGroup();
         try {
             List<Integer> ports = LocalPorts.free(setting.nodes());
@@ -41,9 +43,11 @@ public final class EmbeddedGroup implements ReplicationGroup {
                 started.add(member);
             }
             Deadline.in(START_LIMIT).await("a leader", () -> started.stream().anyMatch(RaftGroup::isLeader));
-            group.leader =
-                    started.stream().filter(RaftGroup::isLeader).findFirst().orElseThrow();
-            group.leader.awaitReady(START_LIMIT);
+            group.proposer = started.stream()
+                    .filter(member -> member.isLeader() == onLeader)
+                    .findFirst()
+                    .orElseThrow();
+            group.proposer.awaitReady(START_LIMIT);
             return group;
         } catch (Exception e) {
             group.close();
@@ -64,7 +68,7 @@ public final class EmbeddedGroup implements ReplicationGroup {
     @Override
     public void submit(byte[] command, Completion completion) {
         CompletableFuture<?> unused =
-                leader.propose(command).whenComplete((result, failure) -> completion.done(failure));
+                proposer.propose(command).whenComplete((result, failure) -> completion.done(failure));
     }
 
     @Override

@@ -1,39 +1,23 @@
 package io.balsa.bench.cap;
 
-import io.balsa.bench.OwnJvmBenchmark;
-import io.balsa.bench.ScratchDirectory;
+import io.balsa.bench.ClosedLoop;
+import io.balsa.bench.LoadBenchmark;
+import io.balsa.bench.Window;
+import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.ValueFormat;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Level;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 /** Writes of 128 bytes at one of three nodes in this JVM: to a map that needs no quorum, and to the key-values of the replicated log. */
-@State(Scope.Benchmark)
-@BenchmarkMode(Mode.Throughput)
-@OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 3, time = 5)
-@Measurement(iterations = 3, time = 5)
-public class CapWriteBenchmark extends OwnJvmBenchmark {
-    private static final int BATCH = 2_000;
+public class CapWriteBenchmark extends LoadBenchmark {
     private static final int KEYS = 1_024;
     private static final byte[] VALUE = new byte[128];
 
@@ -44,53 +28,35 @@ public class CapWriteBenchmark extends OwnJvmBenchmark {
     @Param({"FSYNC", "MEMORY"})
     public Durability durability;
 
-    private ScratchDirectory directory;
-    private CapNodes nodes;
     private Session session;
     private EventualMap<byte[]> map;
+    private int next;
 
-    /** Starts the nodes. */
-    @Setup(Level.Trial)
-    public void start() throws IOException {
-        directory = ScratchDirectory.create();
-        nodes = CapNodes.start(3, durability == Durability.FSYNC ? Optional.of(directory.path()) : Optional.empty());
-        session = nodes.nodes().get(0).openSession();
-        nodes.maps().forEach(maps -> {
-            EventualMap<byte[]> opened = maps.open("bench", EventualMapOptions.of(ValueFormat.bytes()));
-            map = map == null ? opened : map;
-        });
-    }
-
-    /** Ends the nodes. */
-    @TearDown(Level.Trial)
-    public void end() throws IOException {
-        session.close();
-        nodes.close();
-        directory.delete();
+    @Override
+    protected ClosedLoop open(Path directory) throws IOException {
+        CapNodes nodes = closeLater(
+                CapNodes.start(3, durability == Durability.FSYNC ? Optional.of(directory) : Optional.empty()));
+        session = closeLater(nodes.nodes().get(0).openSession());
+        nodes.maps().forEach(maps -> map = maps.open("bench", EventualMapOptions.of(ValueFormat.bytes())));
+        return new Window(outstanding);
     }
 
     @Benchmark
-    @OperationsPerInvocation(BATCH)
-    public void available() throws InterruptedException {
-        write(key -> map.put(key, VALUE));
+    public void available() {
+        step();
     }
 
     @Benchmark
-    @OperationsPerInvocation(BATCH)
-    public void consistent() throws InterruptedException {
-        write(key -> session.keyValues().putAsync(key, VALUE));
+    public void consistent() {
+        step();
     }
 
-    private interface Writer {
-        CompletableFuture<?> put(String key);
-    }
-
-    private void write(Writer writer) throws InterruptedException {
-        Semaphore free = new Semaphore(outstanding);
-        for (int i = 0; i < BATCH; i++) {
-            free.acquire();
-            CompletableFuture<?> unused = writer.put("key-" + i % KEYS).whenComplete((done, failure) -> free.release());
-        }
-        free.acquire(outstanding);
+    @Override
+    protected void submit(ReplicationGroup.Completion completion) {
+        String key = "key-" + Math.floorMod(next++, KEYS);
+        CompletableFuture<?> put = name().endsWith("available")
+                ? map.put(key, VALUE)
+                : session.keyValues().putAsync(key, VALUE);
+        var unused = put.whenComplete((done, failure) -> completion.done(failure));
     }
 }

@@ -3,47 +3,106 @@ package io.balsa.bench.cluster;
 import io.balsa.bench.ClosedLoop;
 import io.balsa.bench.LoadBenchmark;
 import io.balsa.bench.Window;
+import io.balsa.bench.keyvalue.ValueWriter;
+import io.balsa.bench.lock.Backend;
+import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
-import io.balsa.statemachine.session.Session;
+import io.balsa.raft.port.ReadConsistency;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 
-/** What users do: a session over TCP with three servers, each a process of its own, durable; all on this machine. */
+/** Operations of each product's own client on durable servers: a session of Balsa, Lettuce for Redis, or gRPC for etcd. */
 public class ClusterBenchmark extends LoadBenchmark {
-    /** The number of different locks or keys, which are used in turn. */
-    private static final int NAMES = 1024;
+    private static final byte[] VALUE = new byte[128];
 
-    @Param({"LOCK", "PUT", "STRONG_GET", "LEASE_GET", "SESSION_GET", "LOCAL_GET"})
+    /** So many that a name is free again when its turn comes. */
+    private static final int LOCKS = 1 << 16;
+
+    /** In their sorted order, the servers would find the keys in the CPU's cache. */
+    private static final int PRIME_STRIDE = 7_919;
+
+    /** How the load differs from that of one asynchronous client. */
+    public enum Variant {
+        NONE,
+        /** Each put in flight has a thread and a connection of its own, and blocks. */
+        BLOCKING,
+        /** Balsa's leader changes after the warm-up. */
+        NEW_LEADER
+    }
+
+    /** Also {@code REDIS} for locks and puts, {@code ETCD}, and {@code SECURED} for puts. */
+    @Param("NATIVE")
+    public Backend backend;
+
+    @Param
     public Operation operation;
 
     @Param({"1", "16", "256"})
     public int outstanding;
 
-    private Session session;
-    private int next;
+    /** Per put: 1, or 2 for a transaction. */
+    @Param("1")
+    public int keys;
 
-    /** Starts the servers, and writes the keys that are read. */
+    @Param("1024")
+    public int keySpace;
+
+    @Param("CONTINUATION")
+    public ClosedLoop.Client next;
+
+    @Param("NONE")
+    public Variant variant;
+
+    private record Blocking(ValueWriter client, ExecutorService thread) {}
+
+    private static final ThreadLocal<Blocking> CALLER = new ThreadLocal<>();
+
+    private final AtomicLong position = new AtomicLong();
+    private final List<Blocking> blocking = new ArrayList<>();
+    private int nextBlocking;
+    private LockService servers;
+    private ValueWriter client;
+
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        session = closeLater(closeLater(ServerCluster.start(directory)).connect());
-        writeKeys();
-        // The servers are JVMs that compile their own code, on the same processors.
-        Window.warmUpLong(this::submit, Window.WARM_UP_OUTSTANDING, latencies);
-        return new Window(outstanding);
+        servers = closeLater(backend.serve(directory));
+        client = closeLater(ValueWriter.connect(backend, servers));
+        for (int i = 0; variant == Variant.BLOCKING && i < outstanding; i++) {
+            blocking.add(new Blocking(
+                    closeLater(ValueWriter.connect(backend, servers)), Executors.newSingleThreadExecutor()));
+            closeLater(blocking.get(i).thread()::shutdown);
+        }
+        if (operation != Operation.LOCK && operation != Operation.PUT) {
+            writeKeys();
+        }
+        return ClosedLoop.of(next, outstanding);
     }
 
     private void writeKeys() throws TimeoutException {
-        Window puts = new Window(64);
-        for (int i = 0; i < NAMES; i++) {
-            int number = i;
-            puts.submit(completion -> start(Operation.PUT, number, completion), latencies);
+        Window puts = new Window(WARM_UP_OUTSTANDING);
+        for (int i = 0; i < keySpace; i++) {
+            puts.submit(completion -> client.put(key(keySpace), VALUE, completion), latencies);
         }
         puts.drain();
-        // The preparation is not part of the measurement.
-        latencies.discard();
+    }
+
+    @Override
+    protected boolean takesMoreLoad() {
+        return variant != Variant.BLOCKING;
+    }
+
+    @Override
+    protected void warmedUp() {
+        if (variant == Variant.NEW_LEADER) {
+            ServerCluster.transferLeadership(servers.address());
+        }
     }
 
     @Benchmark
@@ -53,12 +112,41 @@ public class ClusterBenchmark extends LoadBenchmark {
 
     @Override
     protected void submit(ReplicationGroup.Completion completion) {
-        start(operation, next, completion);
-        next = (next + 1) % NAMES;
+        switch (operation) {
+            case LOCK -> client.lock(key(LOCKS), completion);
+            case PUT -> put(key(keySpace), completion);
+            case STRONG_GET -> client.get(key(keySpace), ReadConsistency.LINEARIZABLE, completion);
+            case LEASE_GET -> client.get(key(keySpace), ReadConsistency.LEASE, completion);
+            case SESSION_GET -> client.get(key(keySpace), ReadConsistency.SESSION, completion);
+            case LOCAL_GET -> client.get(key(keySpace), ReadConsistency.LOCAL, completion);
+        }
     }
 
-    private void start(Operation started, int number, ReplicationGroup.Completion completion) {
-        CompletableFuture<?> unused =
-                started.start(session, "name-" + number).whenComplete((result, failure) -> completion.done(failure));
+    private String key(int bound) {
+        return "key-" + position.addAndGet(PRIME_STRIDE) % bound;
+    }
+
+    private void put(String key, ReplicationGroup.Completion completion) {
+        if (variant == Variant.BLOCKING) {
+            putAndWait(key, completion);
+        } else if (keys == 1) {
+            client.put(key, VALUE, completion);
+        } else {
+            client.putBoth(key, key + "-other", VALUE, completion);
+        }
+    }
+
+    /** A thread that has completed a put also makes the next one, so no thread switch is added. */
+    private void putAndWait(String key, ReplicationGroup.Completion completion) {
+        Blocking own = CALLER.get() == null ? blocking.get(nextBlocking++ % outstanding) : CALLER.get();
+        own.thread().execute(() -> {
+            CALLER.set(own);
+            try {
+                own.client().putAndWait(key, VALUE);
+                completion.done(null);
+            } catch (RuntimeException e) {
+                completion.done(e);
+            }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.bench.cluster;
 
+import io.balsa.bench.ServerProfilers;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RaftClient;
@@ -12,6 +13,7 @@ import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +28,10 @@ import java.util.stream.Collectors;
 
 /** Three servers of one cluster on this machine, each a process of its own with the jar that users run, durable. */
 public final class ServerCluster implements AutoCloseable {
-    /** Names the server's jar; {@code ./balsa bench} sets it. */
+    /** Names the server's jar. The default is that of this checkout, with its launcher. */
     public static final String JAR_PROPERTY = "balsa.bench.server";
 
-    /** Names the file {@code java.sh}, by which {@code balsa serve} chooses its options of Java. Without it, the servers have none. */
+    /** Names the file {@code java.sh}, by which {@code balsa serve} chooses its options of Java. */
     public static final String LAUNCHER_PROPERTY = "balsa.bench.launcher";
 
     /** Names flags for the JVMs of the servers, with spaces between them; tests set it, which want no figures. */
@@ -123,12 +125,18 @@ public final class ServerCluster implements AutoCloseable {
         return directory.resolve("certificates").resolve(name + ".pem");
     }
 
+    /** A file of the server's module, found from the jar or the classes in {@code bench/target}. */
+    private static String inCheckout(String file) {
+        URI code = URI.create(ServerCluster.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString());
+        return Path.of(code).resolveSibling("../../server/" + file).normalize().toString();
+    }
+
     private static Path jar() {
-        String jar = System.getProperty(JAR_PROPERTY);
-        if (jar == null) {
-            throw new IllegalStateException("which jar the servers run is not known: use './balsa bench', or say"
-                    + " -D" + JAR_PROPERTY + "=server/target/balsa.jar");
-        }
+        String jar = System.getProperty(JAR_PROPERTY, inCheckout("target/balsa.jar"));
         if (!Files.isRegularFile(Path.of(jar))) {
             throw new IllegalStateException("there is no jar of the server at " + jar
                     + "; build it: mvn -Pquick -pl server -am -Dmaven.test.skip=true package");
@@ -152,8 +160,10 @@ public final class ServerCluster implements AutoCloseable {
 
     private static List<String> commandOf(Path jar, String... arguments) {
         String javaHome = System.getProperty("java.home");
-        String flags = System.getProperty(FLAGS_PROPERTY, "").strip();
-        String launcher = System.getProperty(LAUNCHER_PROPERTY);
+        String flags = (System.getProperty(FLAGS_PROPERTY, "") + ServerProfilers.serverFlags()).strip();
+        String launcher = System.getProperty(
+                LAUNCHER_PROPERTY,
+                System.getProperty(JAR_PROPERTY) == null ? inCheckout("src/dist/lib/java.sh") : null);
         List<String> command = new ArrayList<>();
         if (launcher != null) {
             // A missing class archive is made first, and not in the background during the trial.
@@ -237,11 +247,6 @@ public final class ServerCluster implements AutoCloseable {
             all.append(server.output());
         }
         return all.toString();
-    }
-
-    /** Of all servers. */
-    List<ProcessHandle> processes() {
-        return servers.stream().flatMap(server -> server.processes().stream()).toList();
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.balsa.bench.cluster;
 
 import io.balsa.bench.ClosedLoop;
 import io.balsa.bench.LoadBenchmark;
-import io.balsa.bench.Window;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.transaction.Transactions;
@@ -45,8 +44,6 @@ public class TwoGroupsBenchmark extends LoadBenchmark {
         atFirst = connect(directory.resolve("first"));
         groups = closeLater(
                 GroupTransactions.over(Map.of("first", atFirst, "second", connect(directory.resolve("second")))));
-        // The servers are JVMs that compile their own code, on the same processors.
-        Window.warmUpLong(this::submit, Window.WARM_UP_OUTSTANDING, latencies);
         return ClosedLoop.of(ClosedLoop.Client.CONTINUATION, outstanding);
     }
 

@@ -1,251 +1,250 @@
 package io.balsa.bench.command;
 
-import io.balsa.bench.LatencyProfiler;
-import io.balsa.bench.Products;
-import io.balsa.bench.ReplicationBenchmark;
-import io.balsa.bench.replication.ReplicationProduct;
-import io.balsa.bench.users.AsUsers;
-import io.balsa.bench.users.Compare;
-import io.balsa.bench.users.Stores;
+import io.balsa.bench.ScratchDirectory;
+import io.balsa.bench.report.Figures;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
-import org.openjdk.jmh.results.format.ResultFormatFactory;
-import org.openjdk.jmh.results.format.ResultFormatType;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.openjdk.jmh.runner.NoBenchmarksException;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
-import org.openjdk.jmh.runner.options.Options;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
-import org.openjdk.jmh.runner.options.VerboseMode;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa bench}: Balsa and its peers at the same work, side by side in one run. */
+/** {@code balsa bench}: chooses a preset for the {@link Harness}. */
 @Command(
         name = "balsa bench",
         mixinStandardHelpOptions = true,
-        subcommands = {AsUsers.class, Compare.class, Rebalancing.class, Stores.class},
         description = {
-            "Measures Balsa and other replicated logs at the same work, in turns.",
-            "Each trial is a JVM of its own with three nodes and one client, on the disk of the working directory. Compare"
-                    + " figures of one run only, on a machine that does nothing else. See bench/README.md."
+            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, in about a quarter of an hour.",
+            "Other options go to JMH, such as -prof gc or -p outstanding=16. With the name of a benchmark, JMH runs it directly. See bench/README.md."
         })
 public final class BenchCommand implements Callable<Integer> {
-    private static final int FAILED = 1;
-    private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+    private static final int WARM_UP_SECONDS = 40;
+    private static final int MEASURED_SECONDS = 8;
 
     @Spec
     private CommandSpec spec;
 
+    @Mixin
+    private RunOptions own;
+
     @ArgGroup
-    private Length length = new Length();
+    private Choice choice = new Choice();
 
     /** One of them at most. */
-    static final class Length {
+    static final class Choice {
         @Option(
-                names = "--quick",
-                description = "The strongest peers, short trials, three rounds with the disk: about ten minutes.")
+                names = "--preset",
+                paramLabel = "NAME",
+                description = "comparison (the default), peers, latency, groups or components.")
+        private String preset;
+
+        @Option(names = "--quick", description = "Raft beside the strongest peers, in short trials.")
         private boolean quick;
 
-        @Option(
-                names = "--targets",
-                description = "The main cases and Balsa's parts, beside the strongest peer: half an hour.")
+        @Option(names = "--targets", description = "The main cases and Balsa's components.")
         private boolean targets;
 
-        @Option(names = "--full", description = "More commands under way, larger ones, three rounds: hours.")
+        @Option(names = "--full", description = "All components and peers, with larger loads.")
         private boolean full;
     }
 
-    @Option(
-            names = "--only",
-            paramLabel = "PATTERN",
-            description =
-                    "Only what this regular expression is found in, such as 'fsync.*16 outstanding' or 'balsa|ratis'.")
-    private String only = "";
-
-    @Option(
-            names = "--directory",
-            paramLabel = "DIRECTORY",
-            defaultValue = "${sys:balsa.bench.directory:-target}/results",
-            description = "Where results go; ${DEFAULT-VALUE} unless given.")
-    private Path directory;
-
     /** The command's end is the process's. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new BenchCommand()).execute(arguments));
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        // JMH's options have several letters behind one dash.
+        return new CommandLine(new BenchCommand())
+                .setPosixClusteredShortOptionsAllowed(false)
+                .setUnmatchedOptionsArePositionalParams(true)
+                .setExecutionExceptionHandler((failure, command, parsed) -> {
+                    if (!(failure instanceof IllegalArgumentException)) {
+                        throw failure;
+                    }
+                    command.getErr().println("balsa bench: " + failure.getMessage());
+                    return CommandLine.ExitCode.USAGE;
+                });
     }
 
     @Override
-    public Integer call() throws IOException {
-        Plan plan = plan(pattern());
-        if (plan.count() == 0) {
-            Set<String> there = new LinkedHashSet<>();
-            Plan all = plan(name -> true);
-            all.trials().forEach(trial -> there.add(nameOf(trial)));
-            all.suite().trials().forEach(trial -> there.add(trial.name()));
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "nothing to measure is called '" + only + "'; there is\n  " + String.join("\n  ", there));
+    public Integer call() throws IOException, RunnerException {
+        if (JmhMain.isQuestion(own.jmh()) || !own.jmh().getIncludes().isEmpty()) {
+            return runJmh();
         }
-        PrintWriter out = spec.commandLine().getOut();
-        Path run = Files.createDirectories(
-                directory.resolve(LocalDateTime.now(ZoneId.systemDefault()).format(STAMP)));
-        out.printf(
-                Locale.ROOT,
-                "%d trials, about %d minutes; each product in turn%n",
-                plan.count(),
-                Math.max(1, plan.secondsAfter(0) / 60));
-        RunReport report = new RunReport(spec.commandLine().getParseResult().originalArgs());
-        Path json = run.resolve("results.json");
-        Results results = measure(plan, run, json, out);
-        ResultTable.print(results, out);
-        SuiteTable.print(results, out);
-        out.printf(Locale.ROOT, "%nall figures: %s%n", json);
-        report.write(plan, results, run, out);
-        boolean allSucceeded = results.suiteFailures().isEmpty()
-                && results.cells().stream()
-                        .allMatch(cell -> results.failuresOf(cell).isEmpty());
-        return allSucceeded ? 0 : FAILED;
+        String preset = Objects.requireNonNullElse(choice.preset, "comparison");
+        if (choice.quick) {
+            preset = "quick";
+            own.defaults(1, 15, 4);
+        } else if (choice.targets) {
+            preset = "targets";
+            own.defaults(1, 20, 4);
+        } else if (choice.full) {
+            preset = "full";
+            own.defaults(3, WARM_UP_SECONDS, 15);
+        } else {
+            own.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
+        }
+        boolean searchesAll = own.only != null && choice.preset == null && preset.equals("comparison");
+        List<Trial> trials = searchesAll
+                ? own.presets().trials(preset, "components")
+                : own.presets().trials(preset);
+        own.directory = runDirectory(
+                Objects.requireNonNullElse(
+                        own.directory, ScratchDirectory.parent().resolve("results")),
+                Harness.section(preset, own));
+        return run(preset, trials, own);
     }
 
-    private Predicate<String> pattern() {
+    private int runJmh() throws IOException, RunnerException {
+        if (!spec.commandLine().getParseResult().matchedOptions().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the name of a benchmark goes only with JMH's options; select trials with --only");
+        }
+        if (JmhMain.isQuestion(own.jmh())) {
+            JmhMain.main(own.jmhArguments.toArray(String[]::new));
+            return 0;
+        }
         try {
-            return Pattern.compile(only).asPredicate();
-        } catch (PatternSyntaxException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--only takes a regular expression, which '" + only + "' is not: " + e.getDescription());
+            return new Runner(JmhMain.options(own.jmh())).run().isEmpty() ? 1 : 0;
+        } catch (NoBenchmarksException e) {
+            throw new IllegalArgumentException(
+                    "no command or benchmark is called " + own.jmh().getIncludes() + "; see --help and -l", e);
         }
     }
 
-    private Plan plan(Predicate<String> wanted) {
-        List<ReplicationProduct> products = Products.all();
-        if (length.quick) {
-            return Plan.quick(products, wanted);
+    /** A new one named by the time, or the last one of this preset. */
+    private Path runDirectory(Path parent, String section) throws IOException {
+        Path fresh = parent.resolve(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
+                .format(LocalDateTime.now(ZoneId.systemDefault())));
+        if (!own.resume || !Files.isDirectory(parent)) {
+            return fresh;
         }
-        if (length.targets) {
-            return Plan.targets(products, wanted);
+        try (Stream<Path> runs = Files.list(parent)) {
+            return runs.filter(run -> Files.exists(Harness.factsFile(run, section)))
+                    .max(Comparator.naturalOrder())
+                    .orElse(fresh);
         }
-        return length.full ? Plan.full(products, wanted) : Plan.usual(products, wanted);
     }
 
-    private static String nameOf(Plan.Trial trial) {
-        return trial.cell().name() + ": " + trial.product().name();
+    @Command(
+            name = "as-users",
+            mixinStandardHelpOptions = true,
+            description = "Puts, locks, reads and commits beside Redis, etcd and jgroups-raft.")
+    int asUsers(@Mixin RunOptions options) throws IOException {
+        options.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
+        return run(
+                "as-users",
+                options.only == null
+                        ? options.presets().trials("as-users")
+                        : options.presets().trials("as-users", "variants"),
+                options);
     }
 
-    /** After each trial all figures are in the file, so that a run that is interrupted leaves what it has. */
-    private static Results measure(Plan plan, Path run, Path json, PrintWriter out) throws IOException {
-        Results results = new Results();
-        int done = 0;
-        write(results, json);
-        for (Plan.Trial trial : plan.trials()) {
-            printProgress(plan, done++, nameOf(trial), out);
-            Path log = run.resolve(logOf(nameOf(trial), trial.round()));
-            try {
-                results.add(trial, new Runner(options(plan, trial, log)).run());
-            } catch (RunnerException e) {
-                results.failed(trial.cell(), trial.product().name(), e.getMessage() + ", see " + log);
-            }
-            write(results, json);
+    @Command(
+            name = "compare",
+            mixinStandardHelpOptions = true,
+            customSynopsis = "balsa bench compare BEFORE.jar [AFTER.jar] [OPTIONS]",
+            description = "Compares two builds of Balsa, with the costs in each process.")
+    int compare(@Mixin RunOptions options) throws IOException {
+        // Only JMH knows which of the remaining words are values of its options.
+        List<String> jars = options.jmh().getIncludes();
+        if (jars.isEmpty() || jars.size() > 2) {
+            throw new IllegalArgumentException("compare takes the earlier balsa.jar, and optionally the later one");
         }
-        for (SuiteTrial trial : plan.suite().trials()) {
-            printProgress(plan, done++, trial.name(), out);
-            Optional<String> missing = trial.reasonIfMissing();
-            if (missing.isPresent()) {
-                results.leftOut(trial, missing.get());
-                continue;
-            }
-            Path log = run.resolve(logOf(trial.name(), 1));
-            try {
-                results.add(trial, new Runner(options(plan.suite(), trial, log)).runSingle());
-            } catch (RunnerException e) {
-                results.failed(trial, e.getMessage() + ", see " + log);
-            }
-            write(results, json);
+        options.before = Path.of(jars.get(0));
+        options.after = jars.size() == 2 ? Path.of(jars.get(1)) : null;
+        options.jmhArguments.removeAll(jars);
+        if (!options.jmhArguments.contains("gc")) {
+            options.jmhArguments.addAll(List.of("-prof", "gc"));
         }
-        return results;
+        options.only = Objects.requireNonNullElse(options.only, "^put: .*, (1|16|256) in|^lock.*, 256 in");
+        options.defaults(2, 20, 4);
+        return run(
+                "compare",
+                options.presets().trials("as-users", "variants", "comparison").stream()
+                        .filter(trial -> trial.column().equals(Figures.BALSA))
+                        .toList(),
+                options);
     }
 
-    private static void write(Results results, Path json) throws IOException {
-        Path written = json.resolveSibling(json.getFileName() + ".tmp");
-        try (var stream = Files.newOutputStream(written);
-                var print = new PrintStream(stream, false, StandardCharsets.UTF_8)) {
-            ResultFormatFactory.getInstance(ResultFormatType.JSON, print).writeOut(results.raw());
-            if (print.checkError()) {
-                throw new IOException(
-                        "can't write all figures to " + written + "; those before the last trial are in " + json);
-            }
+    @Command(
+            name = "rocksdb",
+            mixinStandardHelpOptions = true,
+            description = "Replicates the same RocksDB store with Balsa, SOFAJRaft and Ratis.")
+    int rocksdb(
+            @Mixin RunOptions options,
+            @Option(
+                            names = "--megabytes",
+                            paramLabel = "N",
+                            defaultValue = "1000",
+                            description = "The size of the large store.")
+                    int megabytes,
+            @Option(names = "--restarts", paramLabel = "N", defaultValue = "9", description = "Per store and round.")
+                    int restarts)
+            throws IOException {
+        if (megabytes < 1 || restarts < 1) {
+            throw new IllegalArgumentException("--megabytes and --restarts must be at least 1");
         }
-        Files.move(written, json, StandardCopyOption.ATOMIC_MOVE);
+        options.restarts = restarts;
+        options.jmhArguments.addAll(List.of("-p", "megabytes=" + megabytes));
+        options.defaults(3, WARM_UP_SECONDS, MEASURED_SECONDS);
+        List<Trial> trials = options.presets().trials("rocksdb");
+        String tenth = BigDecimal.valueOf(megabytes, 1).stripTrailingZeros().toPlainString();
+        trials.addAll(new Presets(name -> name.equals("megabytes") ? List.of(tenth) : List.of()).trials("restarts"));
+        return run("rocksdb", trials, options);
     }
 
-    private static void printProgress(Plan plan, int done, String name, PrintWriter out) {
-        Duration left = Duration.ofSeconds(plan.secondsAfter(done));
-        out.printf(Locale.ROOT, "%3d/%d  %3d min left  %s%n", done + 1, plan.count(), left.toMinutes(), name);
-        out.flush();
-    }
-
-    private static String logOf(String name, int round) {
-        return name.replaceAll("[^A-Za-z0-9-]+", "-") + "-" + round + ".log";
-    }
-
-    private static Options options(Plan plan, Plan.Trial trial, Path log) {
-        Cell cell = trial.cell();
-        ChainedOptionsBuilder options = common(ReplicationBenchmark.class, "replicate", log);
-        cell.parameters(trial.product().name()).forEach(options::param);
-        return options.warmupIterations(1)
-                .warmupTime(TimeValue.seconds(plan.warmUpSeconds()))
-                .measurementIterations(1)
-                .measurementTime(TimeValue.seconds(plan.measuredSeconds(cell)))
-                .build();
-    }
-
-    private static Options options(Suite suite, SuiteTrial trial, Path log) {
-        ChainedOptionsBuilder options = common(trial.benchmark(), trial.method(), log);
-        trial.parameters().forEach(options::param);
-        if (trial.isSingleShot()) {
-            return options.warmupIterations(1)
-                    .measurementIterations(trial.shots())
-                    .build();
+    @Command(
+            name = "partitions",
+            mixinStandardHelpOptions = true,
+            description = "Moves, log entries and time until balance after a join, a leave and a crash.")
+    int partitions(
+            @Mixin RunOptions options,
+            @Option(
+                            names = "--counts",
+                            paramLabel = "N",
+                            split = ",",
+                            defaultValue = "100,1000,10000",
+                            description = "Numbers of partitions.")
+                    List<Integer> counts,
+            @Option(names = "--sessions", paramLabel = "N", defaultValue = "50", description = "Number of instances.")
+                    int sessions)
+            throws IOException {
+        if (sessions < 3) {
+            throw new IllegalArgumentException("it takes at least 3 sessions");
         }
-        return options.warmupIterations(1)
-                .warmupTime(TimeValue.seconds(suite.warmUpSeconds()))
-                .measurementIterations(1)
-                .measurementTime(TimeValue.seconds(trial.measuredSeconds(suite.measuredSeconds())))
-                .build();
+        counts.forEach(count -> options.jmhArguments.addAll(List.of("-p", "count=" + count)));
+        options.jmhArguments.addAll(List.of("-p", "instances=" + sessions));
+        options.defaults(3, 0, MEASURED_SECONDS);
+        return run("partitions", options.presets().trials("partitions"), options);
     }
 
-    private static ChainedOptionsBuilder common(Class<?> benchmark, String method, Path log) {
-        return new OptionsBuilder()
-                .include(Pattern.quote(benchmark.getName()) + "\\." + method + "$")
-                .forks(1)
-                .addProfiler(LatencyProfiler.class)
-                .shouldFailOnError(true)
-                .verbosity(VerboseMode.NORMAL)
-                .output(log.toString());
+    private int run(String preset, List<Trial> trials, RunOptions options) throws IOException {
+        options.directory = Objects.requireNonNullElse(
+                options.directory, ScratchDirectory.parent().resolve(preset));
+        String command = spec.commandLine().getParseResult().originalArgs().stream()
+                .map(word -> word.matches("[-\\w=,./]+") ? word : "'" + word + "'")
+                .collect(Collectors.joining(" ", "./balsa bench ", ""));
+        return new Harness(preset, trials, options, spec.commandLine().getOut())
+                .run(command.replaceAll(" --(page|directory)[ =]\\S+", "").strip());
     }
 }

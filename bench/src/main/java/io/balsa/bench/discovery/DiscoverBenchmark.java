@@ -32,6 +32,7 @@ public class DiscoverBenchmark extends RegistryBenchmark {
     @Param({"1", "256"})
     public int outstanding;
 
+    /** Per service. */
     @Param("10")
     public int instances;
 
@@ -47,7 +48,6 @@ public class DiscoverBenchmark extends RegistryBenchmark {
         for (int i = 0; i < instances; i++) {
             client.register(instance(SERVICE, i));
         }
-        Window.warmUpLong(this::submit, Window.WARM_UP_OUTSTANDING, latencies);
         return new Window(outstanding);
     }
 
@@ -65,10 +65,11 @@ public class DiscoverBenchmark extends RegistryBenchmark {
     @Override
     protected void submit(ReplicationGroup.Completion completion) {
         number++;
+        // Requests for one instance wait for each other.
+        int slot = number % Math.max(outstanding, WARM_UP_OUTSTANDING);
         CompletableFuture<?> answer = request == Request.REGISTER
-                // Requests for one instance wait for each other.
                 ? client.registerAsync(
-                        instance(SERVICE, number % Window.WARM_UP_OUTSTANDING).withVersion("1." + number))
+                        instance(SERVICE + "-" + slot / instances, slot).withVersion("1." + number))
                 : client.discoverAsync(SERVICE, consistency);
         CompletableFuture<?> unused = answer.whenComplete((value, failure) -> completion.done(failure));
     }

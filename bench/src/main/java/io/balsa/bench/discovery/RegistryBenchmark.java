@@ -3,20 +3,24 @@ package io.balsa.bench.discovery;
 import io.balsa.bench.LoadBenchmark;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.lock.LockService;
+import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.consul.ConsulDiscovery;
+import io.balsa.discovery.consul.ConsulDiscoveryOptions;
 import io.balsa.discovery.redis.RedisDiscovery;
+import io.balsa.discovery.redis.RedisDiscoveryOptions;
 import io.balsa.discovery.zookeeper.ZooKeeperDiscovery;
+import io.balsa.discovery.zookeeper.ZooKeeperDiscoveryOptions;
 import io.balsa.statemachine.session.ServiceInstance;
-import io.balsa.statemachine.session.Session;
-import io.balsa.statemachine.session.SessionOptions;
+import io.lettuce.core.RedisURI;
+import java.io.IOException;
 import java.time.Duration;
 import org.openjdk.jmh.annotations.Param;
 
 /** Clients of a service registry, whose servers are processes of their own on this machine. */
 public abstract class RegistryBenchmark extends LoadBenchmark {
-    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
     @Param({"NATIVE", "REDIS", "ZOOKEEPER", "CONSUL"})
     public Backend backend;
@@ -24,19 +28,25 @@ public abstract class RegistryBenchmark extends LoadBenchmark {
     RegistryBenchmark() {}
 
     /** Opens a client with connections of its own. */
-    final ServiceDiscovery connect(LockService servers) {
-        String address = servers.address();
+    final ServiceDiscovery connect(LockService servers) throws IOException {
         return closeLater(
                 switch (backend) {
-                    case NATIVE ->
-                        NativeDiscovery.on(closeLater(Session.connect(
-                                address,
-                                SessionOptions.builder()
-                                        .requestTimeout(REQUEST_TIMEOUT)
-                                        .build())));
-                    case REDIS -> RedisDiscovery.connect(address);
-                    case CONSUL -> ConsulDiscovery.connect(address);
-                    case ZOOKEEPER -> ZooKeeperDiscovery.connect(address);
+                    case NATIVE, EMBEDDED, SECURED -> NativeDiscovery.on(servers.session());
+                    case REDIS, THREE_REDIS ->
+                        RedisDiscovery.connect(
+                                RedisURI.create(servers.address()),
+                                RedisDiscoveryOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
+                                DiscoveryOptions.defaults());
+                    case CONSUL ->
+                        ConsulDiscovery.connect(
+                                servers.address(),
+                                ConsulDiscoveryOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
+                                DiscoveryOptions.defaults());
+                    case ZOOKEEPER ->
+                        ZooKeeperDiscovery.connect(
+                                servers.address(),
+                                ZooKeeperDiscoveryOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
+                                DiscoveryOptions.defaults());
                     case ETCD -> throw new IllegalArgumentException("Balsa has no registry over etcd");
                 });
     }

@@ -63,6 +63,11 @@ public class WatchersBenchmark extends RegistryBenchmark {
         }
     }
 
+    @Override
+    protected boolean takesMoreLoad() {
+        return false;
+    }
+
     @Benchmark
     public void tellAll() {
         step();

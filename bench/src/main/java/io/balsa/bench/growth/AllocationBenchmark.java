@@ -51,7 +51,6 @@ public class AllocationBenchmark extends LoadBenchmark {
         command = new byte[payloadBytes];
         // The names of its threads end with the name of the node, some with a number behind it.
         ofLeader = Pattern.compile("-" + Pattern.quote(group.leader().id().value()) + "(-\\d+)?$");
-        Window.warmUp(this::submit, latencies);
         window = new Window(outstanding);
         return window;
     }

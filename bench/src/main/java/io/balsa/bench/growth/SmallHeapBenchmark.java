@@ -68,7 +68,7 @@ public class SmallHeapBenchmark extends LoadBenchmark {
     private byte[] command;
     private FullCollections before;
 
-    /** Starts the group, and stops a follower. */
+    /** Starts the group. */
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
         group = closeLater(BalsaGroup.build(
@@ -78,7 +78,12 @@ public class SmallHeapBenchmark extends LoadBenchmark {
                         RaftOptions.builder().electionTimeout(ELECTION_TIMEOUT).build(), UnaryOperator.identity())));
         group.start();
         command = new byte[payloadBytes];
-        Window.warmUp(this::submit, latencies);
+        window = new Window(outstanding);
+        return window;
+    }
+
+    @Override
+    protected void warmedUp() {
         RaftNode stopped = group.nodes().stream()
                 .filter(node -> node != group.leader())
                 .findFirst()
@@ -88,8 +93,6 @@ public class SmallHeapBenchmark extends LoadBenchmark {
         } else if (follower == Follower.HELD) {
             closeLater(group.hold(stopped));
         }
-        window = new Window(outstanding);
-        return window;
     }
 
     /** Begins to count. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.balsa.bench.replication.ReplicationGroup;
+import io.balsa.raft.port.ReadConsistency;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,8 +117,9 @@ final class EtcdWriter implements ValueWriter {
         send(TXN, UnknownFieldSet.newBuilder().addField(2, both).build(), completion);
     }
 
+    /** Always linearizable. */
     @Override
-    public void get(String key, ReplicationGroup.Completion completion) {
+    public void get(String key, ReadConsistency consistency, ReplicationGroup.Completion completion) {
         send(RANGE, message(1, ByteString.copyFromUtf8(key)).build(), completion);
     }
 

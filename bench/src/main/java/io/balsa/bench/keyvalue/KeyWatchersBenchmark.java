@@ -45,6 +45,11 @@ public class KeyWatchersBenchmark extends LoadBenchmark {
         return window;
     }
 
+    @Override
+    protected boolean takesMoreLoad() {
+        return false;
+    }
+
     @Benchmark
     public void tellAll() {
         step();

@@ -1,11 +1,11 @@
 package io.balsa.bench.keyvalue;
 
-import io.balsa.bench.cluster.Operation;
 import io.balsa.bench.lock.Backend;
+import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.raft.client.Futures;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.Session;
-import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.transaction.Transactions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScriptOutputType;
@@ -14,6 +14,7 @@ import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +29,8 @@ public interface ValueWriter extends AutoCloseable {
         throw new UnsupportedOperationException("its transactions are not measured");
     }
 
-    /** Starts to read the latest value of a key, and does not wait. */
-    default void get(String key, ReplicationGroup.Completion completion) {
+    /** Starts to read the value of a key, and does not wait. */
+    default void get(String key, ReadConsistency consistency, ReplicationGroup.Completion completion) {
         throw new UnsupportedOperationException("its reads are not measured");
     }
 
@@ -49,20 +50,13 @@ public interface ValueWriter extends AutoCloseable {
     /**
      * Connects to running servers.
      *
-     * @param address as the client of the backend takes it
      * @throws IllegalArgumentException if this backend is not measured
      */
-    static ValueWriter connect(Backend backend, String address) {
+    static ValueWriter connect(Backend backend, LockService servers) throws IOException {
         return switch (backend) {
-            case NATIVE ->
-                new Balsa(Session.connect(
-                        address,
-                        SessionOptions.builder()
-                                .requestTimeout(Duration.ofMinutes(2))
-                                .ttl(Duration.ofMinutes(10))
-                                .build()));
-            case REDIS -> Redis.connect(address);
-            case ETCD -> EtcdWriter.connect(address);
+            case NATIVE, EMBEDDED, SECURED -> new Balsa(servers.session());
+            case REDIS, THREE_REDIS -> Redis.connect(servers.address());
+            case ETCD -> EtcdWriter.connect(servers.address());
             default ->
                 throw new IllegalArgumentException("values are written at NATIVE, REDIS and ETCD, not at " + backend);
         };
@@ -91,17 +85,20 @@ public interface ValueWriter extends AutoCloseable {
         }
 
         @Override
-        public void get(String key, ReplicationGroup.Completion completion) {
-            start(Operation.STRONG_GET, key, completion);
+        public void get(String key, ReadConsistency consistency, ReplicationGroup.Completion completion) {
+            var unused = session.keyValues()
+                    .getAsync(key, consistency)
+                    .whenComplete((value, failure) -> completion.done(failure));
         }
 
         @Override
         public void lock(String name, ReplicationGroup.Completion completion) {
-            start(Operation.LOCK, name, completion);
-        }
-
-        private void start(Operation operation, String name, ReplicationGroup.Completion completion) {
-            var unused = operation.start(session, name).whenComplete((result, failure) -> completion.done(failure));
+            var unused = session.locks()
+                    .acquireAsync(name, Duration.ofMinutes(5), Duration.ZERO)
+                    .thenCompose(grant ->
+                            session.locks().releaseAsync(grant.orElseThrow().id()))
+                    .whenComplete((released, failure) -> completion.done(
+                            failure != null || released ? failure : new IllegalStateException(name + " was lost")));
         }
 
         @Override

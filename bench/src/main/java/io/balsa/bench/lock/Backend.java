@@ -1,57 +1,65 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.balsa.BalsaProduct;
+import io.balsa.bench.cluster.ServerCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.zookeeper.Version;
 
 /** A service whose locks, service registry or key-values are measured. */
 public enum Backend {
-    NATIVE(NativeLockService::start, ""),
-    REDIS(RedisLockService::start, RedisLockService.PROGRAM),
-    ZOOKEEPER(ZooKeeperLockService::start, ""),
-    CONSUL(ConsulLockService::start, ConsulLockService.PROGRAM),
+    NATIVE("", "Three servers with default settings."),
+    EMBEDDED("", "Three nodes in the application's JVM, with the session on the leader."),
+    SECURED("", "Three servers with mTLS and users."),
+    REDIS(RedisLockService.PROGRAM, "One server with appendfsync always, through Lettuce."),
+    THREE_REDIS(
+            RedisLockService.PROGRAM, "A server with appendfsync always, and two replicas that it does not wait for."),
+    ZOOKEEPER("", "Three servers with forceSync; Curator connects to the leader."),
+    CONSUL(ConsulLockService.PROGRAM, "Three servers with raft_multiplier=1; clients use the leader's agent."),
     /** Only for key-values. */
-    ETCD(EtcdService::start, EtcdService.PROGRAM);
-
-    /** Starts the servers of a service. */
-    private interface Start {
-        LockService in(Path directory) throws IOException, InterruptedException;
-    }
-
-    // Each one is a static method.
-    @SuppressWarnings("ImmutableEnumChecker")
-    private final Start start;
+    ETCD(EtcdService.PROGRAM, "Three members with default settings; gRPC to the leader.");
 
     private final String program;
+    private final String setup;
 
     /** @param program must be installed; empty for none */
-    Backend(Start start, String program) {
-        this.start = start;
+    Backend(String program, String setup) {
         this.program = program;
+        this.setup = setup;
     }
 
     /**
-     * Starts the servers; none is left when that fails.
+     * Starts the servers.
      *
      * @param directory empty and absolute, for configuration, data and logs
      * @throws IllegalStateException if a program is not installed, or they do not serve
      */
-    public LockService start(Path directory) throws IOException, InterruptedException {
-        return start.in(directory);
-    }
-
-    /** Starts the servers for a trial, and says in its output how durable they are. */
-    // The output of a trial is kept beside its figures.
-    @SuppressWarnings("SystemOut")
     public LockService serve(Path directory) throws IOException, InterruptedException {
-        LockService servers = start(directory);
-        System.out.println("# " + this + ": " + servers.durability());
-        return servers;
+        return switch (this) {
+            case NATIVE -> NativeLockService.of(ServerCluster.start(directory));
+            case EMBEDDED -> NativeLockService.embedded(directory);
+            case SECURED -> NativeLockService.of(ServerCluster.startSecured(directory));
+            case REDIS -> RedisLockService.start(directory, 0);
+            case THREE_REDIS -> RedisLockService.start(directory, 2);
+            case ZOOKEEPER -> ZooKeeperLockService.start(directory);
+            case CONSUL -> ConsulLockService.start(directory);
+            case ETCD -> EtcdService.start(directory);
+        };
     }
 
-    /** The version of the installed program, for a backend that has one. */
-    public String version() throws IOException {
-        return InstalledProgram.version(program);
+    /** Its version, its setup and what an acknowledgement survives; or how to install it. */
+    public String describe() throws IOException {
+        Optional<String> missing = reasonIfMissing();
+        if (missing.isPresent()) {
+            return missing.get() + ".";
+        }
+        String bundled = this == ZOOKEEPER ? Version.getVersion() : BalsaProduct.buildVersion();
+        return "Version " + (program.isEmpty() ? bundled : InstalledProgram.version(program)) + ". " + setup
+                + " An acknowledged write survives a power cut"
+                + (program.equals(RedisLockService.PROGRAM)
+                        ? ", but not the loss of that server."
+                        : " and the loss of any one node.");
     }
 
     /** Why it can't be measured on this machine; empty if it can. */

@@ -105,24 +105,18 @@ final class ConsulLockService implements LockService {
     }
 
     @Override
-    public String durability() {
-        return "three servers, raft_multiplier=1: a request is answered when a majority has synced it to disk, as Consul always"
-                + " does; clients speak to the leader";
-    }
-
-    @Override
     public String address() {
         return "http://" + HOST + ":" + httpPort(leader);
     }
 
     @Override
-    public DistributedLock open(int outstanding) {
+    public DistributedLock open(int outstanding, LockOptions options) {
         return ConsulLock.connect(
                 HOST + ":" + httpPort(leader),
                 ConsulLockOptions.defaults()
                         .withRequestTimeout(REQUEST_TIMEOUT)
                         .withRequests(Math.min(outstanding, MAX_REQUESTS)),
-                LockOptions.defaults());
+                options);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.balsa.bench.Findings;
 import io.balsa.bench.LoadBenchmark;
 import io.balsa.bench.Window;
 import io.balsa.bench.replication.ReplicationGroup;
+import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +43,9 @@ public class ContendedLockBenchmark extends LoadBenchmark {
     protected ClosedLoop open(Path directory) throws Exception {
         LockService servers = closeLater(backend.serve(directory));
         for (int i = 0; i < clients; i++) {
-            contenders.add(new Contender(closeLater(servers.open(1))));
+            contenders.add(new Contender(closeLater(servers.open(1, LockOptions.defaults()))));
         }
         idle.addAll(contenders);
-        Window.warmUpLong(this::submit, clients, latencies);
         return new Window(clients);
     }
 
@@ -71,6 +71,11 @@ public class ContendedLockBenchmark extends LoadBenchmark {
 
     private long longestWaitNanos() {
         return contenders.stream().mapToLong(Contender::longestWaitNanos).max().orElseThrow();
+    }
+
+    @Override
+    protected boolean takesMoreLoad() {
+        return false;
     }
 
     @Benchmark

@@ -1,6 +1,7 @@
 package io.balsa.bench.lock;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.LockOptions;
 import io.balsa.raft.assembly.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,17 +63,12 @@ final class EtcdService implements LockService {
     }
 
     @Override
-    public String durability() {
-        return "three members of etcd, default configuration: a request is answered when a majority has synced it to disk";
-    }
-
-    @Override
     public String address() {
         return clientPorts.stream().map(port -> HOST + ":" + port).collect(Collectors.joining(","));
     }
 
     @Override
-    public DistributedLock open(int outstanding) {
+    public DistributedLock open(int outstanding, LockOptions options) {
         throw new UnsupportedOperationException("locks of etcd are not measured");
     }
 

@@ -2,10 +2,10 @@ package io.balsa.bench.lock;
 
 import io.balsa.bench.ClosedLoop;
 import io.balsa.bench.LoadBenchmark;
-import io.balsa.bench.Window;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
+import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
@@ -31,6 +31,10 @@ public class LockBenchmark extends LoadBenchmark {
     @Param("CONTINUATION")
     public ClosedLoop.Client next;
 
+    /** Whether leases renew themselves and would wait for the lock, as in README's first example. */
+    @Param("false")
+    public boolean renewing;
+
     /** The keys without an operation under way, so that no two operations use the same key. */
     private final Queue<String> idle = new ConcurrentLinkedQueue<>();
 
@@ -38,12 +42,11 @@ public class LockBenchmark extends LoadBenchmark {
 
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        for (int i = 0; i < NAMES; i++) {
+        for (int i = 0; i < Math.max(NAMES, outstanding); i++) {
             idle.add("lock-" + i);
         }
-        client = closeLater(closeLater(backend.serve(directory)).open(Window.WARM_UP_OUTSTANDING));
-        // Balsa's and ZooKeeper's servers are JVMs that compile their own code, on the same processors.
-        Window.warmUpLong(this::submit, Window.WARM_UP_OUTSTANDING, latencies);
+        client = closeLater(closeLater(backend.serve(directory))
+                .open(WARM_UP_OUTSTANDING, renewing ? LockOptions.renewing() : LockOptions.defaults()));
         return ClosedLoop.of(next, outstanding);
     }
 
@@ -55,7 +58,7 @@ public class LockBenchmark extends LoadBenchmark {
     @Override
     protected void submit(ReplicationGroup.Completion completion) {
         String key = idle.remove();
-        CompletableFuture<?> unused = client.acquireAsync(key, TTL)
+        CompletableFuture<?> unused = (renewing ? client.acquireAsync(key, TTL, TTL) : client.acquireAsync(key, TTL))
                 .thenCompose(LockLease::releaseAsync)
                 .whenComplete((released, failure) -> {
                     idle.add(key);

@@ -1,12 +1,12 @@
 package io.balsa.bench.lock;
 
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.LockOptions;
+import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 
 /** Servers that keep locks, each a process of its own on this machine, reached over TCP. Not thread-safe. */
 public interface LockService extends AutoCloseable {
-    /** For the output of a trial: the number of servers, and which data is on disk when a request is answered. */
-    String durability();
 
     /** Where clients of the service connect to, as its own client libraries take it. */
     String address();
@@ -16,7 +16,12 @@ public interface LockService extends AutoCloseable {
      *
      * @param outstanding how many of its requests are to be under way at once at most
      */
-    DistributedLock open(int outstanding) throws IOException;
+    DistributedLock open(int outstanding, LockOptions options) throws IOException;
+
+    /** Opens a session at Balsa's nodes, which is closed with them. */
+    default Session session() throws IOException {
+        throw new UnsupportedOperationException("only Balsa has sessions");
+    }
 
     /** Ends the servers. */
     @Override

@@ -2,51 +2,81 @@ package io.balsa.bench.lock;
 
 import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.core.Role;
+import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 
-/** Balsa's own locks, at three servers with the jar that users run. */
+/** Three nodes of Balsa: servers with the jar that users run, or embedded in this JVM. */
 final class NativeLockService implements LockService {
-    private final ServerCluster servers;
-    private final Deque<Session> sessions = new ArrayDeque<>();
+    private final Deque<Closeable> parts = new ArrayDeque<>();
+    private ServerCluster servers;
+    private CoordinationNode embeddedLeader;
 
-    private NativeLockService(ServerCluster servers) {
-        this.servers = servers;
+    private NativeLockService() {}
+
+    static NativeLockService of(ServerCluster servers) {
+        NativeLockService service = new NativeLockService();
+        service.servers = servers;
+        service.parts.push(servers::close);
+        return service;
     }
 
-    static NativeLockService start(Path directory) throws IOException {
-        return new NativeLockService(ServerCluster.start(directory));
-    }
-
-    @Override
-    public String durability() {
-        return "three servers of Balsa's jar, default configuration: a request is answered when a majority has synced it to disk";
+    static NativeLockService embedded(Path directory) throws IOException {
+        NativeLockService service = new NativeLockService();
+        List<Integer> ports = LocalPorts.free(3);
+        List<CoordinationNode> nodes = new ArrayList<>();
+        for (int i = 0; i < ports.size(); i++) {
+            CoordinationNode.Builder node = CoordinationNode.builder("n" + i).dataDirectory(directory.resolve("n" + i));
+            for (int member = 0; member < ports.size(); member++) {
+                node.member("n" + member, "127.0.0.1:" + ports.get(member));
+            }
+            nodes.add(node.start());
+            service.parts.push(nodes.get(i)::close);
+        }
+        nodes.forEach(node -> node.awaitReady(Duration.ofMinutes(2)));
+        service.embeddedLeader = nodes.stream()
+                .filter(node -> node.status().role() == Role.LEADER)
+                .findFirst()
+                .orElseThrow();
+        return service;
     }
 
     @Override
     public String address() {
-        return servers.addresses();
+        return servers == null ? embeddedLeader.clientAddress() : servers.addresses();
     }
 
     @Override
-    public DistributedLock open(int outstanding) throws IOException {
-        Session session = servers.connect();
-        sessions.push(session);
-        return NativeLock.on(session);
+    public Session session() throws IOException {
+        Session session = servers == null ? embeddedLeader.openSession() : servers.connect();
+        parts.push(session::close);
+        return session;
+    }
+
+    @Override
+    public DistributedLock open(int outstanding, LockOptions options) throws IOException {
+        return NativeLock.on(session(), options);
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            while (!sessions.isEmpty()) {
-                sessions.pop().close();
+        if (!parts.isEmpty()) {
+            try {
+                parts.pop().close();
+            } finally {
+                close();
             }
-        } finally {
-            servers.close();
         }
     }
 }

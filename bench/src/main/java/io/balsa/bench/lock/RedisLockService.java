@@ -7,8 +7,10 @@ import io.balsa.lock.redis.RedisLockOptions;
 import io.balsa.raft.assembly.LocalPorts;
 import io.lettuce.core.RedisURI;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Locks of one Redis server that is installed on this machine. */
@@ -24,14 +26,22 @@ final class RedisLockService implements LockService {
         this.port = port;
     }
 
-    static RedisLockService start(Path directory) throws IOException, InterruptedException {
+    static RedisLockService start(Path directory, int replicas) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
         RedisLockService service = new RedisLockService(LocalPorts.free());
-        service.start(program, directory);
+        service.start(program, service.port, directory);
+        List<String> addresses = new ArrayList<>();
+        for (int port : LocalPorts.free(replicas)) {
+            service.start(program, port, Files.createDirectory(directory.resolve("replica-" + port)));
+            addresses.add("redis://" + HOST + ":" + port);
+        }
+        if (replicas > 0) {
+            RedisReplicas.attach(service.address(), addresses);
+        }
         return service;
     }
 
-    private void start(Path program, Path directory) throws IOException, InterruptedException {
+    private void start(Path program, int port, Path directory) throws IOException, InterruptedException {
         processes.start(
                 List.of(
                         program.toString(),
@@ -48,16 +58,11 @@ final class RedisLockService implements LockService {
                         "--appendfsync",
                         "always"),
                 directory.resolve("redis.log"));
-        processes.await("a Redis server at port " + port, this::serves);
+        processes.await("a Redis server at port " + port, () -> serves(port));
     }
 
-    private boolean serves() {
+    private static boolean serves(int port) {
         return ServerProbe.ask(port, "PING\r\nQUIT\r\n").startsWith("+PONG");
-    }
-
-    @Override
-    public String durability() {
-        return "one server without replicas, appendonly yes, appendfsync always: a request is answered when it is synced to disk";
     }
 
     @Override
@@ -66,11 +71,9 @@ final class RedisLockService implements LockService {
     }
 
     @Override
-    public DistributedLock open(int outstanding) {
+    public DistributedLock open(int outstanding, LockOptions options) {
         return RedisLock.connect(
-                RedisURI.create(HOST, port),
-                RedisLockOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
-                LockOptions.defaults());
+                RedisURI.create(HOST, port), RedisLockOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT), options);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.balsa.bench.Window;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
+import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +30,8 @@ public class RenewalBenchmark extends LoadBenchmark {
     /** Starts the servers, and acquires the locks. */
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        int locks = Math.max(outstanding, Window.WARM_UP_OUTSTANDING);
-        acquire(closeLater(closeLater(backend.serve(directory)).open(locks)), locks);
-        Window.warmUpLong(this::submit, Window.WARM_UP_OUTSTANDING, latencies);
+        int locks = Math.max(outstanding, WARM_UP_OUTSTANDING);
+        acquire(closeLater(closeLater(backend.serve(directory)).open(locks, LockOptions.defaults())), locks);
         return new Window(outstanding);
     }
 

@@ -91,22 +91,14 @@ final class ZooKeeperLockService implements LockService {
     }
 
     @Override
-    public String durability() {
-        return "three servers, tickTime=2000, initLimit=10, syncLimit=5, forceSync=yes: a request is answered when a majority has"
-                + " synced it to disk; clients speak to the leader";
-    }
-
-    @Override
     public String address() {
         return HOST + ":" + leaderPort;
     }
 
     @Override
-    public DistributedLock open(int outstanding) {
+    public DistributedLock open(int outstanding, LockOptions options) {
         return ZooKeeperLock.connect(
-                HOST + ":" + leaderPort,
-                ZooKeeperLockOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
-                LockOptions.defaults());
+                HOST + ":" + leaderPort, ZooKeeperLockOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT), options);
     }
 
     @Override

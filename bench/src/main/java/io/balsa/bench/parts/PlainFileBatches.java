@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Batches in a plain file, over and over. */
-final class PlainFileBatches implements BatchWriter {
+public final class PlainFileBatches implements BatchWriter {
     private static final int FILE_BYTES = 32 << 20;
     /** What the log adds to each entry: index, term, time, lengths and checksum. */
     private static final int ENTRY_OVERHEAD_BYTES = 33;
@@ -21,11 +21,17 @@ final class PlainFileBatches implements BatchWriter {
         this.batch = ByteBuffer.allocateDirect(bytes);
     }
 
-    static PlainFileBatches open(Path file, int entries, int payloadBytes) throws IOException {
+    /** Creates the file, for batches as large as this many entries of the log. */
+    public static PlainFileBatches open(Path file, int entries, int payloadBytes) throws IOException {
+        return open(file, entries * (payloadBytes + ENTRY_OVERHEAD_BYTES));
+    }
+
+    /** Creates the file, and allocates its blocks. */
+    public static PlainFileBatches open(Path file, int batchBytes) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         channel.write(ByteBuffer.allocateDirect(FILE_BYTES), 0);
         channel.force(true);
-        return new PlainFileBatches(channel, entries * (payloadBytes + ENTRY_OVERHEAD_BYTES));
+        return new PlainFileBatches(channel, batchBytes);
     }
 
     @Override

@@ -51,7 +51,6 @@ public class ReadBenchmark extends LoadBenchmark {
                 .leader();
         // A session that has seen the last write.
         request = new ClientRequest.Read(consistency, leader.status().lastApplied(), QUERY, TIMEOUT_MILLIS);
-        Window.warmUp(this::submit, latencies);
         return new Window(outstanding);
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.bench.peer;
 
-import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.assembly.LocalPorts;
@@ -13,13 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -53,7 +51,7 @@ final class RatisProduct extends PeerProduct {
     public String configuration() {
         return "gRPC and defaults, with the election timeouts and limits of pending writes of its file store example, which its"
                 + " authors measure with; fsync: segmented log, memory: raft.server.log.use.memory=true. Commands by"
-                + " RaftServer.submitClientRequestAsync at the leader, so without a client's network.";
+                + " RaftClient.async(), as its documents show, which adds a hop over loopback.";
     }
 
     @Override
@@ -82,7 +80,7 @@ final class RatisProduct extends PeerProduct {
             server.start();
         }
         RaftServer leader = servers.get(elected.get(START_LIMIT.toSeconds(), TimeUnit.SECONDS));
-        return new Submission(leader, group.getGroupId());
+        return connect(group, leader.getId(), parts);
     }
 
     static RaftPeer memberAt(int number, int port) {
@@ -107,36 +105,24 @@ final class RatisProduct extends PeerProduct {
         return properties;
     }
 
-    /** Gives commands to the leader as a client's requests, each with a number of its own. */
-    static final class Submission implements PeerGroup.Replicator {
-
-        private final RaftServer leader;
-        private final RaftGroupId group;
-        private final ClientId client = ClientId.randomId();
-        private final AtomicLong calls = new AtomicLong();
-
-        Submission(RaftServer leader, RaftGroupId group) {
-            this.leader = leader;
-            this.group = group;
-        }
-
-        @Override
-        public void replicate(byte[] command, ReplicationGroup.Completion completion) throws Exception {
-            RaftClientRequest request = RaftClientRequest.newBuilder()
-                    .setClientId(client)
-                    .setServerId(leader.getId())
-                    .setGroupId(group)
-                    .setCallId(calls.incrementAndGet())
-                    .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
-                    .setType(RaftClientRequest.writeRequestType())
-                    .build();
-            CompletableFuture<?> unused = leader.submitClientRequestAsync(request)
-                    .whenComplete((reply, failure) -> completion.done(failure != null ? failure : refusal(reply)));
-        }
-
-        private static Throwable refusal(RaftClientReply reply) {
-            return reply.isSuccess() ? null : reply.getException();
-        }
+    /** The server's own {@code submitClientRequestAsync} blocks its caller, so commands go through the asynchronous client. */
+    static PeerGroup.Replicator connect(RaftGroup group, RaftPeerId leader, OpenParts parts) {
+        RaftProperties properties = new RaftProperties();
+        // Above its default of 100, send would block.
+        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, 40_960);
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_MINUTE);
+        RaftClient client = RaftClient.newBuilder()
+                .setProperties(properties)
+                .setRaftGroup(group)
+                .setLeaderId(leader)
+                .build();
+        parts.add(client);
+        return (command, completion) -> {
+            var unused = client.async()
+                    .send(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+                    .whenComplete(
+                            (reply, failure) -> completion.done(failure != null ? failure : reply.getException()));
+        };
     }
 
     /** Counts commands and says who became leader. */

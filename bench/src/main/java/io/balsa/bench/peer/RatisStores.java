@@ -56,7 +56,7 @@ final class RatisStores extends PeerStores {
             start(members.get(i).getId(), ports.get(i), members);
         }
         leader = servers.get(elected.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-        return new RatisProduct.Submission(leader, group);
+        return RatisProduct.connect(RaftGroup.valueOf(group, members), leader.getId(), parts);
     }
 
     private PeerStore start(RaftPeerId id, int port, List<RaftPeer> initialMembers) throws IOException {

@@ -37,17 +37,19 @@ public final class SofaJRaftShards {
     private final Map<PeerId, RpcServer> servers = new LinkedHashMap<>();
     private final Configuration members;
     private final int groups;
+    private final Durability durability;
 
     private record Group(List<Node> nodes, CompletableFuture<PeerId> elected) {}
 
-    private SofaJRaftShards(int groups) throws IOException {
+    private SofaJRaftShards(int groups, Durability durability) throws IOException {
         this.groups = groups;
+        this.durability = durability;
         members = SofaJRaftProduct.membersAt(LocalPorts.free(HOSTS));
     }
 
     /** Returns when every group has a leader. */
-    public static ReplicationGroup start(int groups, Path directory) throws Exception {
-        SofaJRaftShards shards = new SofaJRaftShards(groups);
+    public static ReplicationGroup start(int groups, Durability durability, Path directory) throws Exception {
+        SofaJRaftShards shards = new SofaJRaftShards(groups, durability);
         try {
             return PeerGroup.serving(shards.parts, shards.startAll(directory), Duration.ofMinutes(1));
         } catch (Exception e) {
@@ -91,7 +93,7 @@ public final class SofaJRaftShards {
         Group group = new Group(new ArrayList<>(), new CompletableFuture<>());
         for (PeerId host : members.getPeers()) {
             Path data = Files.createDirectories(directory.resolve(host.getPort() + "-" + name));
-            NodeOptions options = SofaJRaftProduct.options(Durability.FSYNC, members, data);
+            NodeOptions options = SofaJRaftProduct.options(durability, members, data);
             options.setFsm(new SofaJRaftProduct.Counter(host, group.elected()));
             options.setElectionTimeoutMs(ELECTION_TIMEOUT_MILLIS);
             options.setSharedTimerPool(true);

@@ -4,14 +4,11 @@ import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -27,34 +24,31 @@ public final class Machine {
     private final String before = processorTime();
 
     /**
-     * What there is to know of it, by name.
+     * Its hardware and software, and why figures since then say little, if they do.
      *
      * @param data the directory that nodes write to
      */
-    public Map<String, String> facts(Path data) throws IOException {
-        FileStore store = Files.getFileStore(Files.createDirectories(data));
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("processor", line("/proc/cpuinfo", "model name").replaceFirst(".*: ", ""));
-        facts.put("cores", String.valueOf(cores));
-        facts.put("memory", Measurements.number(system.getTotalMemorySize() / (double) (1 << 30)) + " GiB");
-        facts.put("operating system", system.getName() + " " + system.getVersion() + ", " + system.getArch());
-        facts.put("file system of the data", store.type() + " (" + store.name() + ")");
-        facts.put("load before the run", Measurements.number(load));
-        facts.put("taken by other machines on the host", percent(stolen(before, processorTime())));
-        facts.put("commit", commit(data));
-        return facts;
-    }
-
-    /** Why figures that were measured since then say little. */
-    public List<String> warnings() {
-        return warnings(load, cores, stolen(before, processorTime()));
+    public String describe(Path data) throws IOException {
+        return String.format(
+                        Locale.ROOT,
+                        "%s, %d cores, %.1f GiB, %s %s, %s, JDK %s; commit %s. %s",
+                        line("/proc/cpuinfo", "model name").replaceFirst(".*: ", ""),
+                        cores,
+                        system.getTotalMemorySize() / (double) (1 << 30),
+                        system.getName(),
+                        system.getVersion(),
+                        Files.getFileStore(Files.createDirectories(data)).type(),
+                        System.getProperty("java.version"),
+                        commit(data),
+                        String.join(" ", warnings(load, cores, stolen(before, processorTime()))))
+                .strip();
     }
 
     static List<String> warnings(double load, int cores, double stolen) {
         List<String> warnings = new ArrayList<>();
         if (load > 0.3 * cores) {
-            warnings.add("The machine was busy when the run began: a load of " + Measurements.number(load) + " on "
-                    + cores + " cores. If that was not only the build before it, don't quote these figures.");
+            warnings.add("The machine was busy when the run began: a load of " + Estimate.number(load) + " on " + cores
+                    + " cores. If that was not only the build before it, don't quote these figures.");
         }
         if (stolen > 0.03) {
             warnings.add("Other machines on the same host took " + percent(stolen)
@@ -104,7 +98,7 @@ public final class Machine {
 
     /** What Balsa was built from, as git tells. */
     private static String commit(Path directory) {
-        String[] command = {"git", "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty=, with changes"};
+        String[] command = {"git", "describe", "--always", "--abbrev=8", "--exclude=*", "--dirty=, with changes"};
         try {
             Process git = new ProcessBuilder(command)
                     .directory(directory.toFile())

@@ -16,11 +16,6 @@ record Markup(String source) {
         return new Markup("<" + start + ">" + all(content).source + "</" + start.split(" ", 2)[0] + ">");
     }
 
-    /** An element for each text. */
-    static Markup each(String start, Collection<String> texts) {
-        return all(texts.stream().map(text -> of(start, text)).toList());
-    }
-
     /** One after the other. */
     static Markup all(Object... content) {
         StringBuilder source = new StringBuilder();

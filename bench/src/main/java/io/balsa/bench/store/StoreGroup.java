@@ -1,6 +1,9 @@
 package io.balsa.bench.store;
 
+import io.balsa.bench.balsa.BalsaStores;
+import io.balsa.bench.peer.PeerStores;
 import io.balsa.bench.replication.ReplicationGroup;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Future;
 
@@ -8,6 +11,13 @@ import java.util.concurrent.Future;
 public interface StoreGroup extends ReplicationGroup {
     /** For each step: a start, a snapshot, or a new member. */
     Duration TIMEOUT = Duration.ofMinutes(5);
+
+    /** Returns when the group has a leader. */
+    static StoreGroup start(String product, int members, Path directory) throws Exception {
+        return product.startsWith("balsa")
+                ? BalsaStores.start(members, directory)
+                : PeerStores.start(product, members, directory);
+    }
 
     /** Takes a snapshot on the leader, and waits for it. */
     void snapshot() throws Exception;

@@ -2,60 +2,128 @@ package io.balsa.bench.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.bench.Products;
+import io.balsa.bench.ReplicationBenchmark;
+import io.balsa.bench.replication.Setting;
+import io.balsa.bench.replication.Setting.Durability;
+import io.balsa.bench.replication.Setting.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.Tag;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.openjdk.jmh.annotations.Param;
 import picocli.CommandLine;
 
-@Tag("slow")
-@Tag("full")
 class BenchCommandTest {
-    private final StringWriter errors = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
-    @TempDir
-    private Path directory;
+    private int run(String arguments) {
+        return BenchCommand.commandLine()
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
+                .execute(arguments.split(" ", -1));
+    }
 
-    private int run(String... arguments) {
-        return new CommandLine(new BenchCommand())
-                .setErr(new PrintWriter(errors))
-                .execute(arguments);
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    -f 2                                          ; 54 trials
+                    --only ^free -p outstanding=16 -prof gc       ; free lock: consul, 16 in flight
+                    --only ^free -p rate=50                       ; free lock: balsa, 256 in flight, rate=50
+                    --only ^free -p backend=NATIVE,REDIS          ; 2 trials
+                    --only fsync.*16.outst.*:.ratis$              ; fsync, TCP, 16 outstanding: ratis
+                    --only ^locks:.acquire                        ; release, outstanding=1, next=CONTINUATION, backend=REDIS
+                    --quick                                       ; memory, same JVM, 256 outstanding: microraft
+                    --targets                                     ; fsync, TCP, 256 outstanding, by continuations: jgroups-raft
+                    --full                                        ; fsync, TCP, 4096 outstanding, 16384 B: zookeeper
+                    as-users --only ^put:.redis$                  ; put: redis, 16 in flight
+                    as-users --only busy.group                    ; 256 busy groups: balsa, 4096 in flight
+                    compare pom.xml -prof jfr                     ; put: before, 256 in flight
+                    rocksdb --megabytes 50                        ; restart with 5 MB: balsa
+                    partitions --counts 7,8 --sessions 4          ; partitions, count=7, instances=4, event=CRASH
+                    """)
+    void optionsSelectTrials(String arguments, String listed) {
+        assertThat(run(arguments + " --list")).as("%s", output).isZero();
+        assertThat(output.toString()).contains(listed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    --only memcached           ; fsync, TCP, 16 outstanding: jgroups-raft
+                    --only (                   ; --only takes a regular expression
+                    --quick --full             ; mutually exclusive
+                    --preset none              ; there are [comparison,
+                    --rounds 0                 ; must be positive
+                    --roudns 1                 ; roudns
+                    --page pom.xml             ; must have the lines <!-- comparison: begin -->
+                    LockBenchmark --rounds 1   ; goes only with JMH
+                    compare                    ; takes the earlier balsa.jar
+                    compare none.jar           ; there is no jar at none.jar
+                    """)
+    void mistakesAreRejectedBeforeAnyTrial(String arguments, String message) {
+        assertThat(run(arguments)).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(output.toString()).contains(message);
     }
 
     @Test
-    void aPatternThatFindsNothingIsToldWhatThereIs() {
-        assertThat(run("--only", "redis", "--directory", directory.toString())).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(errors.toString())
-                .contains("nothing to measure is called 'redis'")
-                .contains("fsync, TCP, 16 outstanding: jgroups-raft");
-        assertThat(directory).isEmptyDirectory();
-    }
+    void thePresetsReachEveryBenchmarkWithParametersThatItSupports() throws IOException {
+        List<Trial> trials =
+                new Presets(name -> List.of()).trials(Presets.lines().keySet().toArray(String[]::new));
 
-    @Test
-    void aPatternThatIsNoneIsRefused() {
-        assertThat(run("--only", "(", "--directory", directory.toString())).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(errors.toString()).contains("--only takes a regular expression, which '(' is not");
-    }
-
-    @Test
-    void theDocumentShowsTheHelp() throws IOException {
-        String before = System.setProperty("balsa.bench.directory", "bench/target");
-        try {
-            assertThat(Files.readString(Path.of("README.md")))
-                    .contains("```\n" + new CommandLine(new BenchCommand()).getUsageMessage() + "```");
-        } finally {
-            System.clearProperty("balsa.bench.directory");
-            Optional.ofNullable(before).ifPresent(value -> System.setProperty("balsa.bench.directory", value));
+        assertThat(trials.stream().map(Trial::benchmark)).containsAll(Presets.benchmarks());
+        for (Trial trial : trials) {
+            Map<String, String> values = trial.parameters();
+            assertThat(values.keySet())
+                    .as(trial.name())
+                    .isEqualTo(trial.benchmark().getParams().orElse(Map.of()).keySet());
+            if (values.containsKey("product") && values.containsKey("network")) {
+                assertSupported(values.get("product"), values.get("durability"), values.get("network"));
+            }
         }
     }
 
     @Test
-    void quickAndFullDoNotGoTogether() {
-        assertThat(run("--quick", "--full")).isEqualTo(CommandLine.ExitCode.USAGE);
+    void everyDefaultCombinationOfReplicationIsSupported() throws NoSuchFieldException {
+        for (String product : defaults("product")) {
+            for (String durability : defaults("durability")) {
+                for (String network : defaults("network")) {
+                    assertSupported(product, durability, network);
+                }
+            }
+        }
+    }
+
+    private static String[] defaults(String parameter) throws NoSuchFieldException {
+        return ReplicationBenchmark.class
+                .getField(parameter)
+                .getAnnotation(Param.class)
+                .value();
+    }
+
+    private static void assertSupported(String product, String durability, String network) {
+        Setting setting = new Setting(3, Durability.valueOf(durability), Network.valueOf(network), Path.of(""));
+        assertThat(Products.named(product).supports(setting))
+                .as("%s with %s", product, setting)
+                .isTrue();
+    }
+
+    @Test
+    void theReadmeNamesEveryOption() throws IOException {
+        assertThat(Files.readString(Path.of("README.md")))
+                .contains(BenchCommand.commandLine().getCommandSpec().options().stream()
+                        .filter(option -> !option.usageHelp() && !option.versionHelp())
+                        .map(option -> option.longestName())
+                        .toList());
     }
 }

@@ -35,8 +35,6 @@ class MachineTest {
 
     @Test
     void knowsWhereARunTookPlace(@TempDir Path data) throws Exception {
-        assertThat(new Machine().facts(data))
-                .containsEntry("commit", "unknown: not in a git tree")
-                .containsKeys("processor", "cores", "memory", "file system of the data");
+        assertThat(new Machine().describe(data)).contains("commit unknown: not in a git tree", " cores, ", " GiB, ");
     }
 }

@@ -1,0 +1,121 @@
+package io.balsa.bench.command;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import org.openjdk.jmh.runner.options.CommandLineOptionException;
+import org.openjdk.jmh.runner.options.CommandLineOptions;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options that all presets share. A field is null if its option is not given. */
+final class RunOptions {
+    @Option(
+            names = "--only",
+            paramLabel = "PATTERN",
+            description = "Only trials whose names contain this regular expression.")
+    String only;
+
+    @Option(names = "--list", description = "Prints the trials and their duration, and measures nothing.")
+    boolean list;
+
+    @Option(names = "--published", description = "Three rounds, with longer warm-ups and measurements.")
+    boolean published;
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Forks per trial. The products take turns.")
+    Integer rounds;
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "The longest wait for a flat rate.")
+    Integer warmUp;
+
+    @Option(names = "--settle", paramLabel = "SECONDS", description = "JMH's warm-up iteration, which follows.")
+    Double settle;
+
+    @Option(names = "--measure", paramLabel = "SECONDS", description = "All iterations of a fork together.")
+    Double measure;
+
+    @Option(
+            names = "--sync-delay",
+            paramLabel = "MILLIS",
+            description = "Added to each sync of each product. Needs Linux and cc.")
+    double syncDelay;
+
+    @Option(names = "--before", paramLabel = "JAR", description = "An earlier balsa.jar, as a further column.")
+    Path before;
+
+    @Option(names = "--jvm", paramLabel = "FLAGS", description = "Flags for each fork, separated by spaces.")
+    String flags = "";
+
+    @Option(
+            names = "--page",
+            paramLabel = "FILE",
+            description = "Replaces the results in this Markdown file. Repeatable.")
+    List<Path> pages = new ArrayList<>();
+
+    @Option(names = "--resume", description = "Continues the last run; repeat its options.")
+    boolean resume;
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIRECTORY",
+            description = "For the results. Default: below bench/target.")
+    Path directory;
+
+    @Parameters(hidden = true)
+    List<String> jmhArguments = new ArrayList<>();
+
+    /** The jar for Balsa's column; null for this build. */
+    Path after;
+
+    /** The iterations of a restart. */
+    int restarts = 9;
+
+    /** Sets the options that the user has left open. */
+    void defaults(int defaultRounds, int defaultWarmUp, double defaultMeasure) {
+        rounds = jmh().getForkCount().orElse(Objects.requireNonNullElse(rounds, published ? 3 : defaultRounds));
+        warmUp = Objects.requireNonNullElse(warmUp, published ? 120 : defaultWarmUp);
+        measure = Objects.requireNonNullElse(measure, published ? 20 : defaultMeasure);
+        if (rounds < 1 || measure <= 0 || warmUp < 0 || syncDelay < 0 || (settle != null && settle < 0)) {
+            throw new IllegalArgumentException(
+                    "--rounds, -f and --measure must be positive, and no time may be negative");
+        }
+    }
+
+    CommandLineOptions jmh() {
+        return parse(jmhArguments);
+    }
+
+    /** With a default directory for profiles. */
+    CommandLineOptions jmh(Path profiles) {
+        return parse(jmhArguments.stream()
+                .map(word -> word.matches("(jfr|async)(:.+)?") && !word.contains("dir=")
+                        ? word + (word.contains(":") ? ";" : ":") + "dir=" + profiles
+                        : word)
+                .toList());
+    }
+
+    private static CommandLineOptions parse(List<String> words) {
+        try {
+            return new CommandLineOptions(words.toArray(String[]::new));
+        } catch (CommandLineOptionException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    Presets presets() {
+        CommandLineOptions jmh = jmh();
+        return new Presets(name -> jmh.getParameter(name).orElse(List.of()));
+    }
+
+    Pattern pattern() {
+        try {
+            return Pattern.compile(Objects.requireNonNullElse(only, ""));
+        } catch (PatternSyntaxException e) {
+            throw new IllegalArgumentException(
+                    "--only takes a regular expression, which '" + only + "' is not: " + e.getDescription(), e);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.balsa.bench.command;
+
+import io.balsa.bench.LoadBenchmark;
+import io.balsa.bench.Products;
+import io.balsa.bench.lock.Backend;
+import io.balsa.bench.replication.ReplicationProduct;
+import io.balsa.bench.report.Figures;
+import io.balsa.bench.report.Tables;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.runner.BenchmarkListEntry;
+
+/**
+ * One cell of the table: a benchmark with one value per parameter.
+ *
+ * @param template its name, with {@code : {}} in place of the column
+ */
+record Trial(String template, String column, BenchmarkListEntry benchmark, Map<String, String> parameters) {
+    /** The column of an earlier build. */
+    static final String BEFORE = "before";
+
+    /** As it is listed, and matched by {@code --only}. */
+    String name() {
+        return template.replace("{}", column)
+                + (template.contains("{}") || !column.equals(BEFORE) ? "" : ": " + BEFORE);
+    }
+
+    String row() {
+        return template.replaceFirst(": \\{}|, (backend|product)=[^,]+", "");
+    }
+
+    /** Whether the pattern is found in the name, with or without the load behind the column. */
+    boolean matches(Pattern only) {
+        return only.matcher(name()).find()
+                || only.matcher(template.replaceFirst("\\{}.*", column)).find();
+    }
+
+    Trial inColumn(String other) {
+        return new Trial(template, other, benchmark, parameters);
+    }
+
+    boolean isSingleShot() {
+        return benchmark.getMode() == Mode.SingleShotTime;
+    }
+
+    /** Only a {@link LoadBenchmark} has this parameter. */
+    boolean isLoad() {
+        return parameters.containsKey("rate");
+    }
+
+    Optional<Backend> backend() {
+        return Optional.ofNullable(parameters.get("backend")).map(Backend::valueOf);
+    }
+
+    boolean isMissing() {
+        return backend().flatMap(Backend::reasonIfMissing).isPresent();
+    }
+
+    /** Adds the version and setup of its product, and what an acknowledgement survives. */
+    void describe(Map<String, String> facts) throws IOException {
+        if (backend().isPresent()) {
+            String name = parameters.get("backend").toLowerCase(Locale.ROOT).replace('_', ' ');
+            facts.put(
+                    column.equals(Figures.BALSA) ? "Balsa, " + name : Tables.title(name),
+                    backend().get().describe());
+        } else if (parameters.containsKey("product")) {
+            ReplicationProduct product = Products.named(parameters.get("product"));
+            facts.put(
+                    "Raft commits",
+                    "All members share one JVM. Unless a row says memory, an acknowledged command survives a power cut and the loss of a minority.");
+            facts.put("Product " + product.name(), "Version " + product.version() + ". " + product.configuration());
+        }
+    }
+}

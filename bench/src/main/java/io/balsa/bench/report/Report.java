@@ -1,0 +1,142 @@
+package io.balsa.bench.report;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes the results of a run for the terminal, the browser and the manual.
+ *
+ * @param section the name of its place in a page
+ * @param facts about the run, the machine and the products
+ */
+public record Report(String section, Figures figures, Map<String, String> facts) {
+    /** The file that {@link Figures#read} takes. */
+    public static final String TSV = "results.tsv";
+
+    private static final String SUMMARY = "summary";
+    private static final String ANY_RESULTS = "results";
+    private static final String COMPARISON = "comparison";
+
+    /** For a terminal, with the main table last. */
+    public String text(boolean withProcesses) {
+        return factList()
+                + Tables.processes(figures, (row, column) -> withProcesses).markdown(true)
+                + Tables.findings(figures).markdown(true)
+                + Tables.results(figures).markdown(true) + Tables.LEGEND + "\n";
+    }
+
+    private String factList() {
+        return facts.entrySet().stream()
+                .map(fact -> "- **" + fact.getKey() + ":** " + fact.getValue() + "\n")
+                .collect(Collectors.joining("", "", "\n"));
+    }
+
+    /** Replaces the files of the run. */
+    public void write(Path directory) throws IOException {
+        Markup chart = Chart.draw(figures.rows);
+        Markup body = Markup.all(
+                Markup.of("p class='faint'", facts.getOrDefault("Machine", "")),
+                Markup.of("figure", chart),
+                Markup.of(
+                        "section",
+                        Tables.results(figures).html(),
+                        Markup.of("p class='faint'", Tables.LEGEND),
+                        Tables.findings(figures).html()),
+                Markup.of("h2", "Products and method"),
+                Markup.of(
+                        "dl",
+                        facts.entrySet().stream()
+                                .map(fact -> Markup.all(
+                                        Markup.of("dt", fact.getKey()),
+                                        Markup.of("dd", fact.getValue().replace("`", ""))))
+                                .toList()),
+                Markup.of("h2", "Where the time of one operation goes"),
+                Markup.of(
+                        "section",
+                        Tables.processes(figures, (row, column) -> true).html()));
+        replace(directory.resolve(TSV), figures.tsv());
+        replace(directory.resolve("results.md"), text(true));
+        replace(directory.resolve("chart.svg"), chart.source());
+        replace(directory.resolve("charts/overview.svg"), chart.source());
+        replace(
+                directory.resolve("report.html"),
+                resource(Report.class, "report.html").replace("${body}", body.source()));
+    }
+
+    /**
+     * The section of a page that this run replaces.
+     *
+     * @throws IllegalArgumentException if it has none
+     */
+    public String sectionIn(Path page) throws IOException {
+        String text = Files.isRegularFile(page) ? Files.readString(page) : "";
+        return Stream.of(section, section.equals(COMPARISON) ? SUMMARY : section.replace("as-users", ANY_RESULTS))
+                .filter(name -> between(name).matcher(text).find())
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(page + " must have the lines <!-- " + section
+                        + ": begin --> and <!-- " + section + ": end -->"));
+    }
+
+    /** Replaces that section and its chart. A page describes one version, so it omits an earlier build. */
+    public void publish(Path page) throws IOException {
+        Figures shown = figures.without("before");
+        String name = sectionIn(page);
+        String image = (name.equals(SUMMARY) ? "docs/" : "") + "images/"
+                + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
+        replace(
+                page.toAbsolutePath().resolveSibling(image),
+                Chart.draw(shown.rows).source() + "\n");
+        String chart = "![The scores of the table as bars](" + image + ")\n\n";
+        String text = fill(
+                Files.readString(page),
+                name,
+                name.equals(SUMMARY)
+                        ? Tables.summary(shown).markdown(false) + Tables.MARKS + "\n\n" + chart
+                        : chart
+                                + Tables.results(shown).markdown(false)
+                                + Tables.findings(shown).markdown(false)
+                                + factList());
+        if (name.equals(COMPARISON)) {
+            text = fill(
+                    text,
+                    "profile",
+                    Tables.processes(
+                                    shown,
+                                    (row, column) -> column.equals(Figures.BALSA)
+                                            && row.matches("(free lock|registration|lease).*"))
+                            .markdown(false));
+        }
+        replace(page, text);
+    }
+
+    private static Pattern between(String name) {
+        return Pattern.compile("(?s)(<!-- " + name + ": begin -->).*?(<!-- " + name + ": end -->)");
+    }
+
+    private static String fill(String page, String name, String content) {
+        return between(name).matcher(page).replaceFirst("$1\n\n" + Matcher.quoteReplacement(content) + "$2");
+    }
+
+    /** Writes a file atomically. */
+    public static void replace(Path file, String content) throws IOException {
+        Path written =
+                Files.createDirectories(file.toAbsolutePath().getParent()).resolve(file.getFileName() + ".tmp");
+        Files.move(Files.writeString(written, content), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The text of a resource in the package of a class. */
+    public static String resource(Class<?> nearby, String name) throws IOException {
+        try (InputStream input = nearby.getResourceAsStream(name)) {
+            return new String(input.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.balsa.bench.report;
+
+import io.balsa.bench.ProcessCosts;
+import io.balsa.bench.WarmUp;
+import io.balsa.bench.report.Figures.Cell;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The tables of a run. */
+public final class Tables {
+    static final String MARKS =
+            "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit.";
+    static final String LEGEND =
+            "The ratio is Balsa's score divided by the product's. ± is a 95 % confidence interval over the forks; with one fork it covers only the iterations, and understates the error.\n"
+                    + MARKS;
+
+    private static final Map<String, String> TITLES = Map.of(
+            Figures.BALSA,
+            "Balsa",
+            "redis",
+            "Redis",
+            "zookeeper",
+            "ZooKeeper",
+            "consul",
+            "Consul",
+            "consul without adapter",
+            "Consul, no adapter",
+            "balsa-chronicle",
+            "Chronicle Queue log",
+            "sofa-jraft",
+            "SOFAJRaft",
+            "ratis",
+            "Ratis",
+            "aeron-cluster",
+            "Aeron Cluster",
+            "microraft",
+            "MicroRaft");
+    private static final List<String> SUMMARY_COLUMNS = List.of(Figures.BALSA, "redis", "zookeeper", "consul");
+
+    /** Figures that every load has, as opposed to a benchmark's own findings. */
+    private static final Pattern COMMON = Pattern.compile(String.join(
+            "|",
+            "p[0-9.]+|max|warm-up|.*: .*",
+            Figures.SCORE,
+            Figures.FAILED,
+            Figures.MISSING,
+            Figures.ITERATION + ".*",
+            WarmUp.FLAT,
+            WarmUp.START,
+            ProcessCosts.CPU,
+            ProcessCosts.CLIENT_SHARE));
+
+    private Tables() {}
+
+    /** The heading of a column. */
+    public static String title(String column) {
+        return TITLES.getOrDefault(column, column);
+    }
+
+    /** One line for a trial that has just been measured. */
+    public static String progress(Cell cell) {
+        return score(cell)
+                + Stream.of("p50", "p99")
+                        .filter(name -> !millis(cell, name).isEmpty())
+                        .map(name -> ", " + name + " " + millis(cell, name) + " ms")
+                        .collect(Collectors.joining());
+    }
+
+    static Table results(Figures figures) {
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(List.of("operation", "product", "score", "ratio", "p50, ms", "p99, ms", WarmUp.START, "CPU, µs"));
+        figures.rows.forEach((row, cells) -> {
+            String label = row;
+            for (Map.Entry<String, Cell> entry : cells.entrySet()) {
+                Cell cell = entry.getValue();
+                lines.add(List.of(
+                        label,
+                        title(entry.getKey()),
+                        score(cell),
+                        ratio(cells, entry.getKey()).text(),
+                        millis(cell, "p50"),
+                        millis(cell, "p99"),
+                        Estimate.number(cell.mean(WarmUp.START)),
+                        Estimate.number(cell.mean(ProcessCosts.CPU))));
+                label = "";
+            }
+        });
+        return new Table(2, lines);
+    }
+
+    /** A column per backend, with scores and ratios only. */
+    static Table summary(Figures figures) {
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(List.of("per second", "Balsa", "Redis", "ZooKeeper", "Consul", "other"));
+        figures.rows.forEach((row, cells) -> {
+            List<String> line = new ArrayList<>(List.of(row));
+            SUMMARY_COLUMNS.forEach(column -> line.add(cells.containsKey(column) ? brief(cells, column) : ""));
+            line.add(cells.keySet().stream()
+                    .filter(column -> !SUMMARY_COLUMNS.contains(column))
+                    .map(column -> title(column) + ": " + brief(cells, column))
+                    .collect(Collectors.joining("; ")));
+            lines.add(line);
+        });
+        return new Table(1, lines);
+    }
+
+    /** What the benchmarks and JMH's profilers have found besides rates and latencies. */
+    static Table findings(Figures figures) {
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(List.of("operation", "product", "further figures"));
+        figures.rows.forEach((row, cells) -> cells.forEach((column, cell) -> lines.add(List.of(
+                row,
+                title(column),
+                cell.values.keySet().stream()
+                        .filter(name -> !COMMON.matcher(name).matches() && Double.isFinite(cell.mean(name)))
+                        .map(name -> (name + " " + Estimate.number(cell.mean(name)) + " " + cell.unit(name)).strip())
+                        .collect(Collectors.joining(", "))))));
+        lines.removeIf(line -> line.get(2).isEmpty());
+        return new Table(3, lines);
+    }
+
+    /** The costs of one operation in each process, for some rows and columns. */
+    static Table processes(Figures figures, BiPredicate<String, String> shown) {
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(List.of(
+                "operation",
+                "process",
+                "CPU by thread, µs",
+                "CPU, µs",
+                "allocated bytes",
+                "system calls",
+                "read and write calls"));
+        figures.rows.forEach((row, cells) -> cells.forEach((column, cell) -> {
+            String label = row + ": " + title(column);
+            for (String name : cell.values.keySet()) {
+                if (name.endsWith(": " + ProcessCosts.CPU) && shown.test(row, column)) {
+                    lines.add(process(label, name.split(":", 2)[0], cell));
+                    label = "";
+                }
+            }
+        }));
+        return new Table(3, lines);
+    }
+
+    private static List<String> process(String label, String process, Cell cell) {
+        String prefix = process + ": thread ";
+        String threads = cell.values.keySet().stream()
+                .filter(name -> name.startsWith(prefix))
+                .sorted(Comparator.comparing(name -> -cell.mean(name)))
+                .map(name -> name.substring(prefix.length()) + " " + Estimate.number(cell.mean(name), 2))
+                .collect(Collectors.joining(", "));
+        String allocated = process.equals("application") ? "gc.alloc.rate.norm" : process + ": allocated";
+        return Stream.concat(
+                        Stream.of(label, process, threads),
+                        Stream.of(
+                                        process + ": " + ProcessCosts.CPU,
+                                        allocated,
+                                        process + ": system calls",
+                                        process + ": read and write calls")
+                                .map(name -> Estimate.number(cell.mean(name))))
+                .toList();
+    }
+
+    private static Estimate ratio(Map<String, Cell> cells, String column) {
+        Cell balsa = column.equals(Figures.BALSA) ? new Cell() : cells.getOrDefault(Figures.BALSA, new Cell());
+        return balsa.score().dividedBy(cells.get(column).score());
+    }
+
+    private static String brief(Map<String, Cell> cells, String column) {
+        String ratio = Estimate.number(ratio(cells, column).value(), 2);
+        return Estimate.number(cells.get(column).mean(Figures.SCORE))
+                + marks(cells.get(column))
+                + (ratio.isEmpty() ? "" : " (" + ratio + "×)");
+    }
+
+    private static String score(Cell cell) {
+        return (cell.score().text() + " " + cell.unit(Figures.SCORE) + marks(cell)).strip();
+    }
+
+    static String marks(Cell cell) {
+        int failures = cell.rounds(Figures.FAILED).size();
+        return (cell.mean(WarmUp.FLAT) < 1 ? "†" : "")
+                + (cell.mean(ProcessCosts.CLIENT_SHARE) > 50 ? "‡" : "")
+                + (failures > 0 ? " failed " + failures + "×" : "")
+                + (cell.rounds(Figures.MISSING).isEmpty() ? "" : " run scripts/install-test-servers");
+    }
+
+    private static String millis(Cell cell, String percentile) {
+        return Estimate.number(cell.mean(percentile) / 1000);
+    }
+}

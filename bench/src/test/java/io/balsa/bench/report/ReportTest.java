@@ -1,0 +1,87 @@
+package io.balsa.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.bench.ProcessCosts;
+import io.balsa.bench.WarmUp;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReportTest {
+    private static final String ROW = "free lock <b>$1";
+
+    private final Figures figures = new Figures();
+    private final Report report = new Report("comparison", figures, Map.of("Redis", "Version <7>"));
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void measure() {
+        for (int round = 1; round <= 3; round++) {
+            figures.cell(ROW, "balsa").put(Figures.SCORE, round, 800 + 100 * round, "ops/s");
+            figures.cell(ROW, "balsa").put(WarmUp.FLAT, round, round == 2 ? 0 : 1, "");
+            figures.cell(ROW, "redis").put(Figures.SCORE, round, 2000, "ops/s");
+        }
+        figures.cell(ROW, "balsa").put("p50", 1, 1500, "us");
+        figures.cell(ROW, "balsa").put("server 1: CPU", 1, 12, "us/op");
+        figures.cell(ROW, "balsa").put("server 1: thread GC", 1, 3, "us/op");
+        figures.cell(ROW, "redis").put(ProcessCosts.CLIENT_SHARE, 1, 60, "%");
+        figures.cell(ROW, "zookeeper").put(Figures.FAILED, 1, 1, "");
+        figures.cell(ROW, "consul").put(Figures.MISSING, 1, 1, "");
+    }
+
+    @Test
+    void savedFiguresGiveErrorsRatiosAndMarks() throws IOException {
+        report.write(directory);
+        Figures read = new Figures();
+        read.read(directory.resolve(Report.TSV));
+
+        assertThat(Tables.results(read).markdown(false).lines())
+                .containsSequence(
+                        "| " + ROW + " | Balsa | 1,000 ± 250 ops/s† |   | 1.5 |",
+                        "|   | Redis | 2,000 ± 0 ops/s‡ | 0.5 ± 0.12 |   |",
+                        "|   | ZooKeeper | failed 1× |   |   |",
+                        "|   | Consul | run scripts/install-test-servers |   |   |");
+    }
+
+    @Test
+    void theHtmlIsWellFormedAndNeedsNoOtherFile() throws Exception {
+        report.write(directory);
+        Path page = directory.resolve("report.html");
+
+        assertThat(DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(page.toFile())
+                        .getDocumentElement()
+                        .getTextContent())
+                .contains(ROW, "Version <7>");
+        assertThat(page).content().contains("<svg").doesNotContain("src=", "href=", "${", "NaN");
+    }
+
+    @Test
+    void theManualAndReadmeTakeTheResults() throws IOException {
+        Path readme = Files.copy(Path.of("../README.md"), directory.resolve("README.md"));
+        Path manual = Files.copy(
+                Path.of("../docs/performance.md"),
+                Files.createDirectory(directory.resolve("docs")).resolve("performance.md"));
+        for (Path page : List.of(readme, manual, readme, manual)) {
+            report.publish(page);
+        }
+
+        assertThat(Files.readString(readme))
+                .containsOnlyOnce("| 1,000† | 2,000‡ (0.5×) |")
+                .contains("(docs/images/comparison.svg)", "## Quick start");
+        assertThat(Files.readString(manual))
+                .containsOnlyOnce("Version <7>")
+                .contains("| server 1 | GC 3 | 12 |", "## Tuning");
+        assertThat(directory.resolve("docs/images/comparison.svg")).exists();
+    }
+}

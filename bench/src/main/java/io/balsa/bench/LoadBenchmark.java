@@ -96,17 +96,21 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
 
     private void warmUp() throws IOException, TimeoutException {
         int limit = WarmUp.limitSeconds();
-        ClosedLoop heavy = takesMoreLoad() ? loop.resized(Math.max(WARM_UP_OUTSTANDING, loop.outstanding())) : loop;
+        boolean isLow = takesMoreLoad() && loop.outstanding() < WARM_UP_OUTSTANDING;
+        ClosedLoop heavy = isLow ? loop.resized(WARM_UP_OUTSTANDING) : loop;
         WarmUp first = WarmUp.run(() -> heavy.operate(submission, latencies), limit);
-        heavy.drain();
+
         WarmUp last = first;
-        if (rate > 0) {
-            loop = new Window(loop.outstanding());
-            pace = new Pace(rate);
-        }
-        if (rate > 0 || heavy.outstanding() > loop.outstanding()) {
+
+        if (rate > 0 || isLow) {
+            heavy.drain();
+            if (rate > 0) {
+                loop = new Window(loop.outstanding());
+                pace = new Pace(rate);
+            }
+
             // A low load takes branches that the compiler has left out.
-            last = WarmUp.run(this::step, limit / 3);
+            last = WarmUp.run(this::step, limit / 2);
         } else {
             first.reportStart();
         }

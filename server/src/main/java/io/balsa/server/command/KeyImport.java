@@ -101,9 +101,9 @@ final class KeyImport {
      *
      * @throws CommandFailure that names the first line that has failed, and says how many keys were written
      */
-    Counts run(KeyFile file, boolean isProperties) {
+    Counts run(KeyFile file, KeyFile.Syntax syntax) {
         try {
-            file.read(isProperties, entry -> {
+            file.read(syntax, entry -> {
                 if (hasFailed()) {
                     throw new CancellationException();
                 }

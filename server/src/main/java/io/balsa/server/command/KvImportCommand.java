@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Import keys and values from a file. Other keys are not affected.",
             "Accepts the output of `kv export`, `consul kv export` and `etcdctl get --prefix -w json`, "
-                    + "and .properties files.",
+                    + "and .properties and .env files.",
             "A failed import reports the line number and is safe to run again.",
             "Keys with a TTL keep their remaining time. Keys bound to a session or an etcd lease are "
                     + "skipped, because those belong to the source cluster."
@@ -57,11 +56,20 @@ final class KvImportCommand extends ClusterCommand {
     @Option(
             names = "--properties",
             description = "Parse the input as Java properties. This is automatic if the file is named *.properties or "
-                    + "every line has the form name=value.")
+                    + "every line is an unambiguous name=value.")
     private boolean isProperties;
+
+    @Option(
+            names = "--env",
+            description = "Parse the input as a .env file, with quotes, comments and `export`. This is automatic if "
+                    + "the file is named *.env or .env.*.")
+    private boolean isEnv;
 
     @Override
     public Integer call() {
+        if (isEnv && isProperties) {
+            throw new CommandFailure(ExitCode.USAGE, "--env and --properties are mutually exclusive");
+        }
         try (InputStream input = file.toString().equals("-") ? System.in : Files.newInputStream(file)) {
             if (!isDryRun) {
                 // It repeats writes whose answer was lost, for example because the leader has failed.
@@ -84,10 +92,15 @@ final class KvImportCommand extends ClusterCommand {
     private void run(InputStream input, KeyImport.Target target) {
         KeyImport keys = new KeyImport(target, prefix);
         try (Signals signals = Signals.handle(signal -> stop(keys, signal))) {
-            print(keys.run(
-                    new KeyFile(input, output::note),
-                    isProperties || file.toString().toLowerCase(Locale.ROOT).endsWith(".properties")));
+            print(keys.run(new KeyFile(input, output::note), syntax()));
         }
+    }
+
+    private KeyFile.Syntax syntax() {
+        if (isProperties) {
+            return KeyFile.Syntax.PROPERTIES;
+        }
+        return isEnv ? KeyFile.Syntax.ENV : KeyFile.Syntax.ofName(String.valueOf(file.getFileName()));
     }
 
     private void print(KeyImport.Counts counts) {

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the keys of a file, one at a time, so that it may be of any length. The content tells the format: the lines of {@code kv export}, the JSON of
- * {@code consul kv export}, {@code etcdctl get -w json} or etcd's HTTP gateway, or properties.
+ * {@code consul kv export}, {@code etcdctl get -w json} or etcd's HTTP gateway, or else a {@link Syntax}.
  *
  * <p>All three kinds of JSON have the fields {@code key} and {@code value}, but only Balsa's value is text. So a value is decoded as base64 only where
  * another field shows its origin, and never by its looks.
@@ -37,6 +38,23 @@ public final class KeyFile {
     private final InputStream source;
     private final Consumer<String> warnings;
     private long line = 1;
+
+    /** How to read lines of {@code name=value}, which their content does not always tell. */
+    public enum Syntax {
+        PROPERTIES,
+        ENV,
+        /** Properties, unless a line looks like something else. */
+        UNKNOWN;
+
+        /** What a file's name says, such as {@code shop.properties}, {@code prod.env} or {@code .env.local}. */
+        public static Syntax ofName(String fileName) {
+            String name = fileName.toLowerCase(Locale.ROOT);
+            if (name.endsWith(".properties")) {
+                return PROPERTIES;
+            }
+            return name.matches(".*\\.env(rc|[._-].*)?") ? ENV : UNKNOWN;
+        }
+    }
 
     /**
      * @param source not closed
@@ -60,14 +78,15 @@ public final class KeyFile {
     /**
      * Reads all keys.
      *
-     * @param isProperties whether the file is known to have properties. Otherwise they are recognised only if each has the form {@code name=value}
      * @throws IllegalArgumentException with a message for the user, if the content is wrong
      */
-    public void read(boolean isProperties, Consumer<KeyEntry> keys) throws IOException {
+    public void read(Syntax syntax, Consumer<KeyEntry> keys) throws IOException {
         JsonInput input = new JsonInput(TextFiles.utf8(source));
         int first = input.skipSpace();
-        if (isProperties || (first != '{' && first != '[')) {
-            new PropertiesFile(isProperties, number -> line = number, warnings).read(input, keys);
+        // INI and TOML begin with a [section].
+        boolean isJson = first == '{' || (first == '[' && !Character.isLetter(input.peek(1)));
+        if (syntax == Syntax.PROPERTIES || !isJson) {
+            new PropertiesFile(syntax, number -> line = number, warnings).read(input, keys);
             return;
         }
         while (input.skipSpace() != JsonInput.END) {

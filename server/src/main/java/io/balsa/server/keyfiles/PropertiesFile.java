@@ -1,43 +1,53 @@
 package io.balsa.server.keyfiles;
 
 import io.balsa.server.json.KeyJson;
+import io.balsa.server.keyfiles.KeyFile.Syntax;
 import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.session.UnicodeText;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .properties} file of any length. {@link Properties} parses each entry; this class only finds their lines, for messages and their
- * order. The file passes through two {@link Spool}s: its encoding is known only at its end, and the last of equal keys only after decoding.
+ * Reads a {@code .properties} or {@code .env} file of any length. {@link Properties} or {@link EnvSyntax} parses each entry; this class finds their
+ * lines. The file passes through two {@link Spool}s: its encoding is known only at its end, and the last of equal keys only after decoding.
  */
 final class PropertiesFile {
     private static final Pattern COMMENT_OR_BLANK = Pattern.compile("[ \\t\\f]*+([#!].*)?", Pattern.DOTALL);
-    private static final Pattern NAME_AND_VALUE = Pattern.compile("\\s*+[^\\s={\"]++\\s*+=");
+    private static final Pattern NAME_AND_VALUE = Pattern.compile("\\s*+([^\\s={\"]++)\\s*+=");
+    private static final Pattern VARIABLE_NAME = Pattern.compile("[A-Z_][A-Z0-9_]*");
+    /** What a .env file reads otherwise, and {@link Properties#store} rarely writes. */
+    private static final Pattern AMBIGUOUS_VALUE =
+            Pattern.compile("^\\s*+[\"']|\\s#|\\S[ \\t]++\\z|(?<!\\\\)\\\\(?!u\\p{XDigit}{4})\\w");
+
     private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("[#!]---\\s*");
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
-    private final boolean isKnown;
+    private final Syntax syntax;
     private final LongConsumer onLine;
     private final Consumer<String> warnings;
+    /** Of each warning. A file that is rejected gets only its error. */
+    private final Map<String, Long> firstLines = new LinkedHashMap<>();
+
     private boolean isUtf8 = true;
     private long nextLine;
-    private long separatorLine;
 
     /**
-     * @param isKnown whether the user has said that these are properties. Any text would pass as such, so otherwise only {@code name=value} does
      * @param onLine gets the line of each key before the key, and of an error before the exception
      * @param warnings get theirs before the first key
      */
-    PropertiesFile(boolean isKnown, LongConsumer onLine, Consumer<String> warnings) {
-        this.isKnown = isKnown;
+    PropertiesFile(Syntax syntax, LongConsumer onLine, Consumer<String> warnings) {
+        this.syntax = syntax;
         this.onLine = onLine;
         this.warnings = warnings;
     }
@@ -51,8 +61,8 @@ final class PropertiesFile {
             for (long left = split(input, texts); left > 0; left--) {
                 long line = Long.parseLong(texts.next());
                 onLine.accept(line);
-                for (Map.Entry<Object, Object> property :
-                        parse(decoded(texts.next())).entrySet()) {
+                for (Map.Entry<?, ?> property :
+                        parse(line, decoded(texts.next())).entrySet()) {
                     String key = (String) property.getKey();
                     String value = (String) property.getValue();
                     UnicodeText.encode("the value", value);
@@ -67,7 +77,7 @@ final class PropertiesFile {
                             "the file has more than the " + StateLimit.KEYS.value() + " keys that a cluster can hold");
                 }
             }
-            warnOfDocuments();
+            firstLines.forEach((warning, line) -> warnings.accept("line " + line + " " + warning));
             for (; count > 0; count--) {
                 long line = Long.parseLong(properties.next());
                 String key = properties.next();
@@ -93,36 +103,78 @@ final class PropertiesFile {
             long first = nextLine;
             onLine.accept(first);
             String line = readLine(input);
-            if (separatorLine == 0 && DOCUMENT_SEPARATOR.matcher(line).matches()) {
-                separatorLine = first;
+            if (syntax != Syntax.ENV && DOCUMENT_SEPARATOR.matcher(line).matches()) {
+                warnOnce(
+                        first,
+                        "separates documents for Spring, but an import merges them, whatever their profiles are, and the last"
+                                + " value of a key wins; to keep them, store the whole file: balsa kv put NAME.properties - <FILE");
             }
             if (!COMMENT_OR_BLANK.matcher(line).matches()) {
-                StringBuilder text = new StringBuilder(line);
-                while (isContinued(line) && input.peek(0) != JsonInput.END) {
-                    line = readLine(input);
-                    JsonInput.requireFits(text.append('\n').append(line).length());
+                String text = syntax == Syntax.ENV ? readVariable(line, input) : readProperty(line, input);
+                if (text.indexOf('\0') >= 0) {
+                    throw new IllegalArgumentException(
+                            "this is binary data, and no text; a backup is read by `balsa backup restore`");
                 }
-                requireEntry(text);
+                if (syntax == Syntax.UNKNOWN) {
+                    requireProperty(first, text);
+                }
                 texts.add(Long.toString(first));
-                texts.add(text.toString());
+                texts.add(text);
                 count++;
             }
         }
         return count;
     }
 
+    private String readProperty(String first, JsonInput input) throws IOException {
+        StringBuilder text = new StringBuilder(first);
+        String line = first;
+        while (isContinued(line) && input.peek(0) != JsonInput.END) {
+            line = appendLine(text, input);
+        }
+        return text.toString();
+    }
+
+    private String readVariable(String first, JsonInput input) throws IOException {
+        StringBuilder text = new StringBuilder(first);
+        char quote = EnvSyntax.openQuote(first);
+        boolean isOpen = quote != EnvSyntax.NO_QUOTE;
+        while (isOpen && input.peek(0) != JsonInput.END) {
+            isOpen = EnvSyntax.closingQuote(appendLine(text, input), 0, quote) < 0;
+        }
+        return text.toString();
+    }
+
+    private String appendLine(StringBuilder text, JsonInput input) throws IOException {
+        String line = readLine(input);
+        JsonInput.requireFits(text.append('\n').append(line).length());
+        return line;
+    }
+
     /** A line with one character for each byte. */
     private String readLine(JsonInput input) throws IOException {
         byte[] bytes = input.readTextLine();
+        if (isUtf8 && KeyJson.textOf(bytes).isEmpty()) {
+            isUtf8 = false;
+            warnOnce(
+                    nextLine,
+                    "is not UTF-8, so the file is read as " + charset() + "; if that is wrong, save it as UTF-8");
+        }
         nextLine++;
-        isUtf8 = isUtf8 && KeyJson.textOf(bytes).isPresent();
         String line = new String(bytes, StandardCharsets.ISO_8859_1);
         return line.startsWith(BYTE_ORDER_MARK) ? line.substring(BYTE_ORDER_MARK.length()) : line;
     }
 
-    /** As PropertyResourceBundle does: before Java 9, these files had to be in ISO 8859-1. */
     private String decoded(String text) {
-        return isUtf8 ? new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8) : text;
+        return new String(text.getBytes(StandardCharsets.ISO_8859_1), charset());
+    }
+
+    /** Properties fall back as PropertyResourceBundle does. A .env file that is not UTF-8 was most likely saved on Windows. */
+    private Charset charset() {
+        if (isUtf8) {
+            return StandardCharsets.UTF_8;
+        }
+        return syntax == Syntax.ENV ? Charset.forName("windows-1252") : StandardCharsets.ISO_8859_1;
     }
 
     private static boolean isContinued(String line) {
@@ -133,29 +185,42 @@ final class PropertiesFile {
         return backslashes % 2 == 1;
     }
 
-    private void requireEntry(StringBuilder text) {
-        if (text.indexOf("\0") >= 0) {
-            throw new IllegalArgumentException(
-                    "this is binary data, and no text; a backup is read by `balsa backup restore`");
-        }
-        if (!isKnown && !NAME_AND_VALUE.matcher(text).lookingAt()) {
+    /** Any text would pass as properties, so an entry of unknown syntax must look like one, and not like an environment variable. */
+    private void requireProperty(long line, String text) {
+        Matcher name = NAME_AND_VALUE.matcher(text);
+        if (!name.lookingAt()) {
             throw new IllegalArgumentException(
                     "this is no output of `kv export`, `consul kv export` or `etcdctl get -w json`,"
-                            + " and no name=value; for other forms of properties, add --properties");
+                            + " and no name=value; for other forms of properties, add --properties, and for a .env file, --env;"
+                            + " YAML, TOML, INI and CSV are not supported");
+        }
+        if (AMBIGUOUS_VALUE.matcher(text.substring(name.end())).find()) {
+            String cause = "has quotes, a comment, a backslash or trailing space";
+            if (VARIABLE_NAME.matcher(name.group(1)).matches()) {
+                throw new IllegalArgumentException("the value of " + name.group(1) + " " + cause
+                        + ", which .env files and Java properties read differently; add --env or --properties");
+            }
+            warnOnce(
+                    line,
+                    cause + "; it is read as a Java property, which unescapes backslashes and keeps the rest in the"
+                            + " value; add --env or --properties to choose");
         }
     }
 
-    private static Properties parse(String text) throws IOException {
+    private Map<?, ?> parse(long line, String text) throws IOException {
+        if (syntax == Syntax.ENV) {
+            EnvSyntax.Entry entry = EnvSyntax.parse(text);
+            if (entry.hasSubstitution()) {
+                warnOnce(line, "has a $ or ` that is imported as written, since an import expands no variables");
+            }
+            return Map.of(entry.name(), entry.value());
+        }
         Properties parsed = new Properties();
         parsed.load(new StringReader(text));
         return parsed;
     }
 
-    private void warnOfDocuments() {
-        if (separatorLine > 0) {
-            warnings.accept("line " + separatorLine
-                    + " separates documents for Spring, but an import merges them, whatever their profiles are, and the last"
-                    + " value of a key wins; to keep them, store the whole file: balsa kv put NAME.properties - <FILE");
-        }
+    private void warnOnce(long line, String warning) {
+        firstLines.putIfAbsent(warning, line);
     }
 }

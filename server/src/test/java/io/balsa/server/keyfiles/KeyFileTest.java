@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.server.json.KeyJson;
+import io.balsa.server.keyfiles.KeyFile.Syntax;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The files in {@code imports} were written by Consul 1.8.7, and by etcd and etcdctl 3.4.23. */
 class KeyFileTest {
@@ -45,7 +46,7 @@ class KeyFileTest {
         List<String> keys = new ArrayList<>();
         new KeyFile(new ByteArrayInputStream(content), warning -> {})
                 .read(
-                        false,
+                        Syntax.UNKNOWN,
                         key -> keys.add(key.key() + "="
                                 + KeyJson.textOf(key.value())
                                         .orElse(HexFormat.of().formatHex(key.value()))
@@ -116,20 +117,20 @@ class KeyFileTest {
         byte[] content = "#----\nport=1\n#---\nport=2\n".getBytes(UTF_8);
 
         new KeyFile(new ByteArrayInputStream(content), heard::add)
-                .read(false, key -> heard.add(new String(key.value(), UTF_8)));
+                .read(Syntax.UNKNOWN, key -> heard.add(new String(key.value(), UTF_8)));
 
         assertThat(heard).hasSize(2).endsWith("2");
         assertThat(heard.get(0)).startsWith("line 3 separates documents for Spring");
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aBinaryFileIsRejectedAtItsBeginning(boolean isProperties) {
+    @EnumSource
+    void aBinaryFileIsRejectedAtItsBeginning(Syntax syntax) {
         byte[] content = new byte[1 << 20];
         new Random(1).nextBytes(content);
         ByteArrayInputStream input = new ByteArrayInputStream(content);
 
-        assertThatThrownBy(() -> new KeyFile(input, warning -> {}).read(isProperties, key -> {}))
+        assertThatThrownBy(() -> new KeyFile(input, warning -> {}).read(syntax, key -> {}))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(input.available()).isGreaterThan(content.length / 2);
     }
@@ -147,7 +148,7 @@ class KeyFileTest {
             Map<Object, Object> found = new HashMap<>();
 
             new KeyFile(new ByteArrayInputStream(text.getBytes(UTF_8)), warning -> {})
-                    .read(true, key -> found.put(key.key(), new String(key.value(), UTF_8)));
+                    .read(Syntax.PROPERTIES, key -> found.put(key.key(), new String(key.value(), UTF_8)));
 
             assertThat(found).as(text).isEqualTo(expected);
         }
@@ -181,7 +182,7 @@ class KeyFileTest {
         KeyFile file =
                 new KeyFile(new ByteArrayInputStream(content.replace('~', '\n').getBytes(UTF_8)), warning -> {});
 
-        assertThatThrownBy(() -> file.read(false, key -> {})).hasMessageContaining(message);
+        assertThatThrownBy(() -> file.read(Syntax.UNKNOWN, key -> {})).hasMessageContaining(message);
         assertThat(file.line()).isEqualTo(line);
     }
 

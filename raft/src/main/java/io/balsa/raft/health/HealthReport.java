@@ -58,10 +58,14 @@ public record HealthReport(
 
     /** Asks a server for its findings; empty if it does not respond, or is too old to have any. */
     public static CompletableFuture<Optional<List<Health.Finding>>> ask(RaftService server) {
+        return askReport(server).thenApply(report -> report.map(HealthReport::findings));
+    }
+
+    /** Like {@link #ask}, with the server's figures. */
+    public static CompletableFuture<Optional<HealthReport>> askReport(RaftService server) {
         return server.submit(new ClientRequest.ForPart(PART, new byte[0], false, TIMEOUT_MILLIS))
-                .thenApply(response -> response instanceof ClientResponse.Answer answer
-                        ? decode(answer.answer()).map(HealthReport::findings)
-                        : Optional.empty());
+                .thenApply(response ->
+                        response instanceof ClientResponse.Answer answer ? decode(answer.answer()) : Optional.empty());
     }
 
     /** The first finding that is a problem. */

@@ -56,7 +56,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
      *
      * @param cap its state of the module {@code cap}; empty if the node does not use it
      * @param isDenied whether the node refuses the user
-     * @param findings about all members, as this node knows them; empty if it does not say
+     * @param health its own figures, and the findings about all members as it knows them; empty if it does not say
      */
     record Answer(
             HostAndPort address,
@@ -64,7 +64,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             Optional<CapState> cap,
             String failure,
             boolean isDenied,
-            Optional<List<Health.Finding>> findings) {
+            Optional<HealthReport> health) {
         Answer(
                 HostAndPort address,
                 Optional<NodeStatus> status,
@@ -74,7 +74,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             this(address, status, cap, failure, isDenied, Optional.empty());
         }
 
-        Answer with(Optional<List<Health.Finding>> known) {
+        Answer with(Optional<HealthReport> known) {
             return new Answer(address, status, cap, failure, isDenied, known);
         }
 
@@ -285,10 +285,10 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     private List<Health.Finding> findings() {
         Map<NodeId, List<Health.Finding>> byMember = new TreeMap<>();
         for (Answer answer : answers) {
-            if (answer.findings().isPresent()
+            if (answer.health().isPresent()
                     && answer.status().filter(this::isInThisCluster).isPresent()) {
-                Map<NodeId, List<Health.Finding>> known =
-                        answer.findings().get().stream().collect(Collectors.groupingBy(Health.Finding::member));
+                Map<NodeId, List<Health.Finding>> known = answer.health().get().findings().stream()
+                        .collect(Collectors.groupingBy(Health.Finding::member));
                 known.forEach(byMember::putIfAbsent);
                 NodeId self = answer.status().get().id();
                 byMember.put(self, known.getOrDefault(self, List.of()));
@@ -472,7 +472,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                         .thenCombine(
                                 CapService.stateOf(service, SystemClock.INSTANCE),
                                 (response, cap) -> answer(service.address(), response, cap))
-                        .thenCombine(HealthReport.ask(service), Answer::with))
+                        .thenCombine(HealthReport.askReport(service), Answer::with))
                 .toList();
         return answers.stream().map(CompletableFuture::join).toList();
     }

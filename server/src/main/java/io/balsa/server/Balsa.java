@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,8 +46,8 @@ public final class Balsa {
     /** The commands that run nodes. All others should start quickly. */
     private static final Set<String> RUN_NODES = Set.of("serve", "simulate", "demo");
 
-    /** Subcommands such as {@code kv import}. */
-    private static final Set<String> SEND_MUCH = Set.of("import", "export", "watch");
+    /** Commands such as {@code perf} and {@code kv import}. */
+    private static final Set<String> SEND_MUCH = Set.of("import", "export", "watch", "perf");
 
     static {
         // For each command, picocli would look by reflection for converters to types of java.time and java.sql. Options
@@ -85,7 +86,7 @@ public final class Balsa {
             // Java 17 would generate a class for each constructor that TLS calls 16 times by reflection.
             System.getProperties().putIfAbsent("sun.reflect.inflationThreshold", "1000");
             // A pool of buffers pays only after more requests than most commands send.
-            if (arguments.length < 2 || !SEND_MUCH.contains(arguments[1])) {
+            if (Collections.disjoint(SEND_MUCH, List.of(arguments).subList(0, Math.min(2, arguments.length)))) {
                 System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
             }
         }

@@ -9,6 +9,7 @@ import io.balsa.server.command.LockCommand;
 import io.balsa.server.command.MapCommand;
 import io.balsa.server.command.MemberCommand;
 import io.balsa.server.command.PartitionCommand;
+import io.balsa.server.command.PerfCommand;
 import io.balsa.server.command.PreparedCommand;
 import io.balsa.server.command.RoleCommand;
 import io.balsa.server.command.SagaCommand;
@@ -54,6 +55,7 @@ final class CommandTree {
             StatusCommand.class,
             HealthCommand.class,
             VerifyCommand.class,
+            PerfCommand.class,
             CapCommand.class,
             SimulateCommand.class,
             LogCommand.class,

@@ -110,6 +110,7 @@ class RightsOfCommandsTest {
             Map.entry("member update", "administer | n1 127.0.0.1:7102"),
             Map.entry("partition list", "read write | "),
             Map.entry("partition show", "read write | a"),
+            Map.entry("perf", "register | --clients 1"),
             // Whoever finds a transaction of a dead client finishes it.
             Map.entry("prepared commit", " | g/1/1"),
             Map.entry("prepared forget", " | g/1/1"),

@@ -41,7 +41,7 @@ final class MemberNames {
 
     private MembershipChange resolve(MembershipChange change) {
         if (change instanceof MembershipChange.AddLearner add) {
-            return waiting(add.id()).entrySet().stream()
+            return waiting(add).entrySet().stream()
                     .findFirst()
                     .map(found -> added(found.getKey(), add.address().isEmpty() ? found.getValue() : add.address()))
                     .orElse(add);
@@ -66,20 +66,20 @@ final class MemberNames {
     }
 
     /**
-     * The servers without data that wait to come back under a name that the group knows, with their addresses. One of them may be a
-     * learner already.
+     * The servers without data that wait to come back under a name, with their addresses. One of them may be a learner already.
+     * One that the group has only met, and never added, must be at the given address.
      */
-    private Map<NodeId, String> waiting(NodeId name) {
+    private Map<NodeId, String> waiting(MembershipChange.AddLearner add) {
+        NodeId name = add.id();
         Map<NodeId, String> waiting = new TreeMap<>();
-        if (isKnown(name)) {
-            onNewDisks.forEach((id, address) -> {
-                if (id.name().equals(name.value())
-                        && !members.isVoter(id)
-                        && !members.removed().contains(id)) {
-                    waiting.put(id, address);
-                }
-            });
-        }
+        onNewDisks.forEach((id, address) -> {
+            if (id.name().equals(name.value())
+                    && (isKnown(name) || address.equals(add.address()))
+                    && !members.isVoter(id)
+                    && !members.removed().contains(id)) {
+                waiting.put(id, address);
+            }
+        });
         return waiting;
     }
 
@@ -98,7 +98,7 @@ final class MemberNames {
                 || !(change.change() instanceof MembershipChange.AddLearner add)) {
             return Optional.empty();
         }
-        int waiting = waiting(add.id()).size();
+        int waiting = waiting(add).size();
         if (waiting > 1) {
             return Optional.of(new ClientResponse.Refused(
                     true, waiting + " nodes without data wait under the name " + add.id() + "; stop all but one"));

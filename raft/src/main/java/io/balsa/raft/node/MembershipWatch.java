@@ -50,6 +50,9 @@ final class MembershipWatch {
     /** Why the data directory gets another id. From then on, this run of the server takes no part in anything. */
     private Optional<Exclusion> leaves = Optional.empty();
 
+    private Optional<Exclusion> rivalry = Optional.empty();
+    private boolean looksForRivals;
+
     private volatile boolean mustStartAgain;
     private volatile boolean barred;
     private volatile Runnable onChange = () -> {};
@@ -141,6 +144,9 @@ final class MembershipWatch {
         if (leaves.isPresent()) {
             return leaves;
         }
+        if (rivalry.isPresent()) {
+            return rivalry;
+        }
         if (removed) {
             return Optional.of(texts.of(Refusal.Kind.REMOVED));
         }
@@ -188,6 +194,15 @@ final class MembershipWatch {
         update(() -> {
             members = nowMembers;
             removed = nowRemoved;
+            return false;
+        });
+    }
+
+    /** Bars the server while it looks for {@link Rivals}, or has found one. */
+    void setRivalry(boolean isLooking, Optional<Exclusion> found) {
+        update(() -> {
+            looksForRivals = isLooking;
+            rivalry = found;
             return false;
         });
     }
@@ -255,6 +270,8 @@ final class MembershipWatch {
                 leaves = after;
             }
             boolean now = leaves.isPresent()
+                    || looksForRivals
+                    || rivalry.isPresent()
                     || isWaiting()
                     || refusals.entrySet().stream()
                             .anyMatch(refusal -> refusal.getValue().kind().isOfDirectory()

@@ -41,6 +41,7 @@ final class NodeMachinery {
     final Optional<SnapshotWriter> snapshotWriter;
     final Admission admission;
     final MembershipWatch membership;
+    final Rivals rivals;
     final Readiness readiness;
     final RoleAnnouncer announcer;
     final LogWriter logWriter;
@@ -165,6 +166,10 @@ final class NodeMachinery {
                 () -> vitals.lagProblem().isPresent(),
                 admission::confirm);
         membership.observe(driver.observed().configuration(), false);
+        rivals = new Rivals(node, hosted == null ? "" : hosted.groupName(), driver::observed, membership);
+        if (rivals.prepare()) {
+            tasks.add(slot("rivals", TaskKind.DRIVER), slot -> rivals);
+        }
         membership.onChange(driverSlot::signal);
         node.memory.ifPresent(budget -> measure(budget, transfer));
     }

@@ -13,23 +13,27 @@ import java.util.function.Consumer;
 final class PeerEvents implements Transport.Receiver {
     private final RaftDriver driver;
     private final MembershipWatch membership;
+    private final Rivals rivals;
     private final Consumer<Throwable> onFailure;
 
     /** @param onFailure called when a storage fails or an entry was damaged in memory; the node must halt then */
-    PeerEvents(RaftDriver driver, MembershipWatch membership, Consumer<Throwable> onFailure) {
+    PeerEvents(RaftDriver driver, MembershipWatch membership, Rivals rivals, Consumer<Throwable> onFailure) {
         this.driver = driver;
         this.membership = membership;
+        this.rivals = rivals;
         this.onFailure = onFailure;
     }
 
     @Override
     public boolean onMessage(Message message) {
-        return driver.receive(message);
+        return !rivals.admits(message) || driver.receive(message);
     }
 
     @Override
     public void onReport(NodeId peer, byte[] report) {
-        driver.report(peer, report);
+        if (!rivals.takes(peer, report)) {
+            driver.report(peer, report);
+        }
     }
 
     @Override
@@ -55,6 +59,7 @@ final class PeerEvents implements Transport.Receiver {
 
     @Override
     public void onWelcome(NodeId peer) {
+        rivals.connected(peer);
         try {
             membership.welcome(peer);
         } catch (StorageException failure) {

@@ -111,7 +111,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
                     return;
                 }
                 life.holdProcess();
-                driver.connect(new PeerEvents(driver, membership, this::halt));
+                driver.connect(new PeerEvents(driver, membership, machinery.rivals, this::halt));
                 machinery.tasks.start(this::halt);
                 machinery.health.start(description.taskRunner, life::isRunning);
             }

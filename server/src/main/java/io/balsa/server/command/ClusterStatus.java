@@ -352,6 +352,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** Fails if nodes of another cluster answered too. */
     void requireOneCluster() {
+        requireOneHistory();
         List<Answer> others = answers.stream()
                 .filter(answer -> answer.status()
                         .filter(status -> !isInThisCluster(status))
@@ -378,6 +379,29 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                         : "nodes of several clusters answer: cluster '"
                                 + clusterId().orElseThrow() + "', and " + nodes
                                 + "; name only nodes of one cluster in --cluster");
+    }
+
+    /** Of two voters with one history, the log of at least one names the other as a voter, or as removed. */
+    private void requireOneHistory() {
+        List<NodeStatus> statuses = statuses();
+        for (NodeStatus one : statuses) {
+            for (NodeStatus other : statuses) {
+                if (votesWithout(one, other.id()) && votesWithout(other, one.id())) {
+                    throw new CommandFailure(
+                            ExitCode.SEVERAL_CLUSTERS,
+                            "nodes " + one.id() + " and " + other.id() + " have different histories of cluster '"
+                                    + one.clusterId() + "', as when one backup is restored on several hosts; keep one"
+                                    + " history, and let the other nodes join it without their data");
+                }
+            }
+        }
+    }
+
+    private static boolean votesWithout(NodeStatus status, NodeId other) {
+        return status.lastIndex() > 0
+                && status.configuration().isVoter(status.id())
+                && !status.configuration().isVoter(other)
+                && !status.configuration().removed().contains(other);
     }
 
     private static String names(Collection<NodeId> ids) {

@@ -6,6 +6,7 @@ import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
+import io.balsa.simulation.SimulatedRestores;
 import io.balsa.simulation.SimulatedSickness;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
@@ -33,6 +34,7 @@ final class BugSearch {
                 : SimulationOptions.builder().faults(faults).build();
         simulation = seed -> switch (scenario) {
             case CLUSTER -> Simulator.run(seed, options);
+            case RESTORES -> SimulatedRestores.run(seed);
             case STORES -> SimulatedStores.run(seed, faults);
             case PARTITIONS -> SimulatedPartitions.run(seed);
             case MEMBER_LISTS -> SimulatedMemberLists.run(seed);

@@ -39,6 +39,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         PARTITIONS,
         GROUPS,
         GROWTH,
+        RESTORES,
         IDLE_GROUPS,
         SICKNESS,
         MEMBER_LISTS
@@ -50,6 +51,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("growing cluster ")) {
             return Scenario.GROWTH;
+        }
+        if (name.startsWith("restored rival ")) {
+            return Scenario.RESTORES;
         }
         if (name.startsWith("sick ")) {
             return Scenario.SICKNESS;

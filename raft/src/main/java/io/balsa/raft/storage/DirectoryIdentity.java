@@ -75,16 +75,10 @@ final class DirectoryIdentity {
 
     /** Writes the file of a new directory, with a new store id. Write it last: with it, a directory counts as complete. */
     static void create(Path directory, String clusterId, NodeId nodeId) throws IOException {
-        create(directory, clusterId, nodeId, KeyUses.PLAIN);
+        create(directory, clusterId, nodeId, KeyUses.PLAIN, DataEncryption.random(STORE_ID_BYTES));
     }
 
     /** @param uses the keys that the files need */
-    static void create(Path directory, String clusterId, NodeId nodeId, KeyUses uses) throws IOException {
-        byte[] random = new byte[STORE_ID_BYTES];
-        new SecureRandom().nextBytes(random);
-        create(directory, clusterId, nodeId, uses, random);
-    }
-
     static void create(Path directory, String clusterId, NodeId nodeId, KeyUses uses, byte[] storeId)
             throws IOException {
         Map<String, String> formatted = new LinkedHashMap<>();

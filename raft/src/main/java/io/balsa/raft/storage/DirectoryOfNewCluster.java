@@ -129,13 +129,7 @@ public final class DirectoryOfNewCluster {
                 writing.publish();
             }
             DurableFiles.forceDirectory(directory);
-            KnownPeers known = KnownPeers.open(directory.resolve(DataDirectory.KNOWN_PEERS));
-            storeIds.forEach((peer, storeId) -> {
-                if (!peer.equals(nodeId)) {
-                    known.reach(peer, new Introduction(storeId, Lineage.NONE, false), false, true);
-                }
-            });
-            known.save();
+            acceptOnly(storeIds, directory, nodeId);
             // Last, because a directory that has a term but no node.properties is refused. So an interrupted attempt
             // can't be used.
             DirectoryIdentity.create(directory, clusterId, nodeId, KeyUses.of(keys), storeIds.get(nodeId));
@@ -151,6 +145,17 @@ public final class DirectoryOfNewCluster {
                             + (DurableFiles.isDiskFull(directory, e) ? "disk full" : e.getMessage()),
                     e);
         }
+    }
+
+    /** Makes a new directory reject all other directories under the IDs of these peers. */
+    static void acceptOnly(Map<NodeId, byte[]> storeIds, Path directory, NodeId nodeId) {
+        KnownPeers known = KnownPeers.open(directory.resolve(DataDirectory.KNOWN_PEERS));
+        storeIds.forEach((peer, storeId) -> {
+            if (!peer.equals(nodeId)) {
+                known.reach(peer, new Introduction(storeId, Lineage.NONE, false), false, true);
+            }
+        });
+        known.save();
     }
 
     /** The log begins after the state. So a node that can't read the state refuses to start, and never begins with an empty one. */

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -21,7 +22,9 @@ import java.util.stream.Stream;
 final class DirectoryRestore {
     private DirectoryRestore() {}
 
-    static void restore(Path backup, Path target, String clusterId, NodeId nodeId, long leastTerm) {
+    /** @param storeIds those of all members' new directories; if empty, the directory gets a random one, and no copy of a state on disk */
+    static void restore(
+            Path backup, Path target, String clusterId, NodeId nodeId, long leastTerm, Map<NodeId, byte[]> storeIds) {
         checkIsOfOneNode(backup, clusterId);
         try {
             DurableFiles.createDirectories(target);
@@ -38,6 +41,12 @@ final class DirectoryRestore {
                     copy(backup.resolve(name), target.resolve(name));
                 }
             }
+            if (!storeIds.isEmpty() && StateKind.usesStore(backup)) {
+                copy(
+                        GroupLayout.storeOf(backup).store().getParent(),
+                        GroupLayout.storeOf(target).store().getParent());
+            }
+            DirectoryOfNewCluster.acceptOnly(storeIds, target, nodeId);
             // Without a promise: all servers of the former cluster are gone, so no leader's lease relies on one.
             saveTerm(
                     FileHardStateStorage.open(backup.resolve(DataDirectory.HARD_STATE))
@@ -48,7 +57,12 @@ final class DirectoryRestore {
             // Last, because a directory that has a log but no node.properties is refused. So an interrupted copy can't
             // be
             // used.
-            DirectoryIdentity.create(target, clusterId, nodeId, DirectoryIdentity.peekKeyUses(backup));
+            DirectoryIdentity.create(
+                    target,
+                    clusterId,
+                    nodeId,
+                    DirectoryIdentity.peekKeyUses(backup),
+                    storeIds.getOrDefault(nodeId, DataEncryption.random(DirectoryIdentity.STORE_ID_BYTES)));
             DurableFiles.forceDirectory(target.toAbsolutePath().getParent());
         } catch (IOException | StorageException e) {
             throw new DataDirectoryException(

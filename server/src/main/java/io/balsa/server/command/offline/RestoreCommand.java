@@ -73,7 +73,7 @@ final class RestoreCommand implements Callable<Integer> {
                     config,
                     membersOf(log, snapshots).or(node::founders),
                     Optional.ofNullable(first).map(MemberCommand::nodeId));
-            boolean isOfBalsa = restored.create(node, output);
+            boolean isOfBalsa = restored.create(node, log, output);
             output.print(
                     json(config, log, restored), isOfBalsa ? lines(config, log, restored) : linesOfCopy(config, log));
             return ExitCode.OK.code();

@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.DirectoryOfNewCluster;
+import io.balsa.raft.storage.LogReport;
 import io.balsa.raft.storage.PrivateFiles;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
@@ -91,7 +92,7 @@ final class RestoredNode {
      *
      * @return false if the copy has the state of an application. Its log is copied then, since only the application can read it
      */
-    boolean create(StoppedNode copy, Output output) {
+    boolean create(StoppedNode copy, LogReport log, Output output) {
         Path target = config.dataDirectory().toAbsolutePath();
         DirectoryOfNewCluster.requireEmpty(target);
         try (TemporaryFiles temporary = new TemporaryFiles(temporaryBeside(target), output)) {
@@ -102,7 +103,12 @@ final class RestoredNode {
                     .saveTo(temporary.path().resolve("state"));
             if (state.isEmpty()) {
                 // No cluster elects a leader in each millisecond.
-                copy.restoreTo(target, config.clusterId(), self, Instant.now().toEpochMilli());
+                copy.restoreTo(
+                        target,
+                        config.clusterId(),
+                        self,
+                        Instant.now().toEpochMilli(),
+                        storeIds(log.lastIndex(), log.lastTerm()));
             } else {
                 create(state.get());
             }
@@ -140,21 +146,21 @@ final class RestoredNode {
                         FormerState.writeEmpty(begins, output);
                     }
                 },
-                storeIds(last));
+                storeIds(last.index(), last.term()));
     }
 
     /**
      * The ids of the directories of all nodes. Each run of the command finds the same ones, if it has the same state and the same first
      * node. Otherwise the nodes refuse each other, and nothing is lost. They also refuse a former directory, whichever starts first.
      */
-    private Map<NodeId, byte[]> storeIds(SnapshotMetadata last) {
+    private Map<NodeId, byte[]> storeIds(long lastIndex, long lastTerm) {
         Map<NodeId, byte[]> ids = new TreeMap<>();
         for (NodeId member : members.members()) {
             String text = String.join(
                     "\n",
                     config.clusterId(),
-                    Long.toString(last.index()),
-                    Long.toString(last.term()),
+                    Long.toString(lastIndex),
+                    Long.toString(lastTerm),
                     first.value(),
                     member.value());
             ids.put(member, Arrays.copyOf(sha256(text), STORE_ID_BYTES));

@@ -62,6 +62,7 @@ class RightsOfCommandsTest {
             "certificates create",
             "completion",
             "data discard",
+            "data import",
             "data restore",
             "demo",
             "demo cap",

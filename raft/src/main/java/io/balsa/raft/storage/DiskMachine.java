@@ -60,6 +60,9 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     private CheckpointStorage snapshots;
     private boolean isConcurrent;
 
+    /** Whether the store has passed the checks of the start. */
+    private boolean isAccepted;
+
     /** The group that has written the store, until a restored group has taken a snapshot of its own. */
     private Optional<String> formerGroup = Optional.empty();
 
@@ -142,12 +145,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
         try {
             formerGroup = FormerLog.storeOwner(markers);
-            openStore();
-            if (position.index() == 0 && formerGroup.isEmpty() && !directory.beganEmpty()) {
-                throw new StorageException("the store in " + directory.store()
-                        + " has files but no position, so its data is not in the log, and other members would never get it."
-                        + " Move the files away, and propose their data as commands");
-            }
+            openFirst(log, marked);
             isConcurrent = store.isConcurrent();
             if (formerGroup.isPresent()
                     && position.index() < marked.orElseThrow().index()) {
@@ -157,6 +155,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             marked.filter(snapshot -> snapshot.index() > position.index())
                     .ifPresent(snapshot -> replayUpTo(snapshot, log));
             openedIndex = position.index();
+            isAccepted = true;
             directory.deleteReplaced();
             return snapshots;
         } catch (RuntimeException failure) {
@@ -169,11 +168,50 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
     }
 
+    /** Opens the store at a start. One without a position must hold no data, unless it was just imported or restored. */
+    private void openFirst(LogStorage log, Optional<SnapshotMetadata> marked) {
+        try {
+            StoreOrigin origin = StoreOrigin.of(directory);
+            if (isImported() && origin == StoreOrigin.NO_FILES) {
+                throw unusable("was imported, and has lost its files");
+            }
+            if (origin != StoreOrigin.FOREIGN) {
+                StoreOrigin.forget(directory);
+            }
+            openStore();
+            if (position.index() > 0) {
+                StoreOrigin.forget(directory);
+            } else if (formerGroup.isPresent()) {
+                if (isImported() && log.lastIndex() > marked.orElseThrow().index()) {
+                    throw unusable("has lost the position that it got after its import");
+                }
+            } else if (origin == StoreOrigin.FOREIGN) {
+                throw new StorageException("the store in " + directory.store()
+                        + " has files but no position, so its data is not in the log, and other members would never get it."
+                        + " Move the files away, and propose their data as commands, or begin a new group with them:"
+                        + " balsa data import");
+            } else if (origin == StoreOrigin.UNKNOWN || (origin == StoreOrigin.OWN && log.lastIndex() > 0)) {
+                // Its files may hold copied data, or commands that would be applied twice.
+                verifyPosition(log, marked);
+                closeStore();
+                StoreOrigin.setAside(directory);
+                openStore();
+            }
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("prepare", directory.store(), e);
+        }
+    }
+
+    private boolean isImported() {
+        return formerGroup.filter(ImportedStore.OWNER::equals).isPresent();
+    }
+
     private void openStore() {
         store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
         byte[] stored = call("return its position", store::position);
         position = StorePosition.decode(stored, group)
                 .or(() -> formerGroup.flatMap(former -> StorePosition.decode(stored, former)))
+                .or(() -> Optional.of(StorePosition.EMPTY).filter(any -> isImported()))
                 .orElseThrow(() ->
                         unusable("belongs to another group, or position() does not return what apply() was given"));
         visibleIndex = position.index();
@@ -181,6 +219,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     /** Gives a restored store the position at which the new log begins. */
     private void beginGeneration(SnapshotStorage markers) {
+        if (isImported() && position.index() > 0) {
+            throw new StorageException("the imported store in " + directory.store()
+                    + " is from a group of the same name; import it again with a new cluster ID or group name");
+        }
         if (!FormerLog.replay(markers, position.index(), this::restore, this::applyAll)) {
             throw new StorageException("the restored store in " + directory.store() + " is at entry " + position.index()
                     + ", from which the restored log does not continue; restore it again, or from other data");
@@ -495,7 +537,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                     "a read does not return, so the store in " + directory.store() + " is left open");
         }
         try {
+            boolean isOwn = isAccepted && store != null;
             closeStore();
+            if (isOwn) {
+                StoreOrigin.remember(directory);
+            }
         } finally {
             lock.writeLock().unlock();
         }

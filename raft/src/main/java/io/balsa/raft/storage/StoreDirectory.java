@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * <table>
  * <caption>Its content</caption>
  * <tr><td>{@code store}<td>the application's store
- * <tr><td>{@code began-empty}<td>an empty file, which shows that the store was empty when it was first opened
+ * <tr><td>{@code began-empty}<td>shows that the store was empty when it was first opened; see {@link StoreOrigin}
+ * <tr><td>{@code store.unused-<n>}<td>a store without a position, which was rebuilt from the log
  * <tr><td>{@code linked-types}<td>the types of files that checkpoints hard-link, if {@link CopyEstimate} has assumed others
  * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being made or sent, or a received one that the store tries
  * <tr><td>{@code incoming-<id>}<td>the received part of a checkpoint
@@ -75,8 +76,8 @@ public final class StoreDirectory {
             install(snapshotIndex);
         }
         PrivateFiles.createDirectories(store());
-        if (!beganEmpty() && SnapshotFiles.list(store(), "*").isEmpty()) {
-            Files.createFile(root.resolve(BEGAN_EMPTY));
+        if (!Files.exists(beganEmpty()) && SnapshotFiles.list(store(), "*").isEmpty()) {
+            Files.createFile(beganEmpty());
         }
         syncer.forceDirectory(root);
         for (Path left : SnapshotFiles.list(root, "{" + CHECKPOINT + "*," + RECEIVED + "*}")) {
@@ -90,8 +91,8 @@ public final class StoreDirectory {
         }
     }
 
-    boolean beganEmpty() {
-        return Files.exists(root.resolve(BEGAN_EMPTY));
+    Path beganEmpty() {
+        return root.resolve(BEGAN_EMPTY);
     }
 
     Path linkedTypes() {
@@ -157,9 +158,14 @@ public final class StoreDirectory {
 
     /** Copies the closed store, or the received checkpoint that the next start would install in its place. */
     void copyTo(StoreDirectory target, long snapshotIndex) throws IOException {
-        PrivateFiles.createDirectories(target.root);
-        DirectoryRestore.copy(hasReceived(snapshotIndex) ? received(snapshotIndex) : store(), target.store());
-        syncer.forceDirectory(target.root);
+        target.copyFrom(hasReceived(snapshotIndex) ? received(snapshotIndex) : store());
+    }
+
+    /** Creates the store as a durable copy of a directory. */
+    void copyFrom(Path files) throws IOException {
+        PrivateFiles.createDirectories(root);
+        DirectoryRestore.copy(files, store());
+        syncer.forceDirectory(root);
     }
 
     /** Deletes the received checkpoints up to an index at which the store is durable. */

@@ -17,14 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code data}: discards the data of a stopped node, and restores a cluster from a copy of them. */
+/** {@code data}: discards the data of a stopped node, restores a cluster from a copy of them, and imports a database. */
 @Command(
         name = "data",
-        description = "Discard a stopped node's data, or restore a cluster from a copy of a data directory.",
+        description = "Discard a stopped node's data, restore a copy of a data directory, or import a database.",
         synopsisSubcommandLabel = "COMMAND")
 @Subcommands(
-        value = {"discard", "restore"},
-        classes = RestoreCommand.class)
+        value = {"discard", "restore", "import"},
+        classes = {RestoreCommand.class, ImportCommand.class})
 public final class DataCommand {
     @Command(
             name = "discard",

@@ -9,6 +9,7 @@ import io.balsa.raft.storage.DirectoryOfNewCluster;
 import io.balsa.raft.storage.FormerGroup;
 import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
+import io.balsa.raft.storage.ImportedStore;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -131,6 +132,20 @@ final class NewCluster {
         output.print(json(event, formerClusterId, former.last()), linesOfGroup(formerClusterId, former.last()));
     }
 
+    /** Creates the data directory of the first member of an application's group from a database, and says what to do next. */
+    void importStore(Path source, Output output) {
+        require("", "");
+        ImportedStore store;
+        try {
+            store = new ImportedStore(source, directory());
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, "--from: " + e.getMessage(), e);
+        }
+        SnapshotMetadata first = beginning(store.last());
+        create(first, snapshot -> store.seed(directory(), first, snapshot));
+        output.print(json("imported").with("from", source.toString()), linesOfGroup("a copy of " + source));
+    }
+
     private SnapshotMetadata beginning(SnapshotMetadata last) {
         return beginning(
                 last, Configuration.of(Map.of(config.nodeId(), config.self().endpoint())));
@@ -165,22 +180,27 @@ final class NewCluster {
     }
 
     private Map<String, Object> json(String event, String formerClusterId, SnapshotMetadata last) {
+        return json(event).with("formerCluster", formerClusterId).with("formerIndex", last.index());
+    }
+
+    private JsonObject json(String event) {
         return new JsonObject()
                 .with("event", event)
                 .with("cluster", config.clusterId())
                 .withIf(!group.isEmpty(), "group", group)
                 .with("node", config.nodeId())
-                .with("directory", directory().toString())
-                .with("formerCluster", formerClusterId)
-                .with("formerIndex", last.index());
+                .with("directory", directory().toString());
     }
 
     private List<String> linesOfGroup(String formerClusterId, SnapshotMetadata last) {
+        return linesOfGroup("the state of '" + formerClusterId + "' up to entry " + last.index());
+    }
+
+    private List<String> linesOfGroup(String state) {
         String options = " --cluster " + config.self().endpoint() + (group.isEmpty() ? "" : " --group " + group);
         return List.of(
                 "Node " + config.nodeId() + " is now the only member of " + BackupInspectCommand.ofGroup(group)
-                        + "cluster '" + config.clusterId() + "', with the state of '" + formerClusterId
-                        + "' up to entry " + last.index() + ".",
+                        + "cluster '" + config.clusterId() + "', with " + state + ".",
                 "Start the application there with clusterId(\"" + config.clusterId() + "\") and the data directory "
                         + config.dataDirectory() + ".",
                 "Then start the other members with that cluster ID, with join(), and without their former data. For each:",

@@ -1,0 +1,73 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.SnapshotMetadata;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** An application's closed database, with which a new group begins. It counts as a former group whose log is empty. */
+public final class ImportedStore implements FormerGroup {
+    /** Its owner in a {@link FormerLog}. That of a group has a slash. */
+    static final String OWNER = "imported";
+
+    private final Path source;
+    private final Map<Path, List<Long>> files;
+
+    /**
+     * @param target the data directory that gets it
+     * @throws IllegalArgumentException if the source can't be a store
+     */
+    public ImportedStore(Path source, Path target) {
+        this.source = source;
+        this.files = sizesAndTimes();
+        if (files.isEmpty()) {
+            throw new IllegalArgumentException(
+                    source + " is not a readable directory with files; name the one that the DiskState opens");
+        }
+        if (StoppedNode.ownerOf(source).isPresent()
+                || StoppedNode.ownerOf(GroupLayout.logsOf(source)).isPresent()) {
+            throw new IllegalArgumentException(source + " is a data directory of Balsa; use 'balsa recover' for it");
+        }
+        if (canonical(target).startsWith(canonical(source))) {
+            throw new IllegalArgumentException(
+                    source + " contains the new data directory " + target + "; choose one outside it");
+        }
+    }
+
+    private static Path canonical(Path path) {
+        try {
+            return path.toFile().getCanonicalFile().toPath();
+        } catch (IOException e) {
+            throw new IllegalArgumentException("can't resolve " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Map<Path, List<Long>> sizesAndTimes() {
+        Map<Path, List<Long>> found = new TreeMap<>();
+        StoreDirectory.fileSizes(source)
+                .forEach((file, size) ->
+                        found.put(file, List.of(size, file.toFile().lastModified())));
+        return found;
+    }
+
+    /** There was no entry, so this is the lowest possible one. */
+    @Override
+    public SnapshotMetadata last() {
+        return new SnapshotMetadata(1, 1, 0, Configuration.of(List.of(NodeId.of(OWNER))));
+    }
+
+    @Override
+    public void seed(Path directory, SnapshotMetadata first, OutputStream snapshot) throws IOException {
+        GroupLayout.storeOf(directory).copyFrom(source);
+        if (!files.equals(sizesAndTimes())) {
+            throw new IOException(source + " has changed during the copy; close the database, and import it again");
+        }
+        new FormerLog.Writer(snapshot, OWNER, 0, 0, InputStream.nullInputStream()).finish(first);
+    }
+}

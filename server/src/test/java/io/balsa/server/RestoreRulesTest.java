@@ -1,0 +1,407 @@
+package io.balsa.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.RaftGroup;
+import io.balsa.raft.RaftGroups;
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.storage.ImportedStore;
+import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.server.node.NodePlace;
+import io.balsa.server.node.ServedNode;
+import io.balsa.server.support.Cli;
+import io.balsa.testrules.TestTimeouts;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operator imports a database, and does the opposite of what backup.md and library.md say about restores. */
+@Tag("slow")
+@Timeout(TestTimeouts.TEST_SECONDS)
+class RestoreRulesTest {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+    private static final String KEY = "5a".repeat(32);
+
+    @TempDir
+    Path temporary;
+
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    /** Words in one file, which knows nothing of Balsa, and the position in another. */
+    private static final class Store implements DiskState {
+        private final Path directory;
+        private String words = "";
+        private byte[] position;
+
+        Store(Path directory) throws IOException {
+            this.directory = directory;
+            if (Files.exists(directory.resolve("words"))) {
+                words = Files.readString(directory.resolve("words"));
+            }
+            if (Files.exists(directory.resolve("position"))) {
+                position = Files.readAllBytes(directory.resolve("position"));
+            }
+        }
+
+        @Override
+        public byte[] position() {
+            return position;
+        }
+
+        @Override
+        public List<byte[]> apply(List<Command> commands, byte[] newPosition) {
+            commands.forEach(command -> words += " " + new String(command.bytes(), UTF_8));
+            position = newPosition;
+            return Collections.nCopies(commands.size(), null);
+        }
+
+        @Override
+        public void sync() throws IOException {
+            checkpoint(directory);
+        }
+
+        @Override
+        public void checkpoint(Path target) throws IOException {
+            Files.writeString(Files.createDirectories(target).resolve("words"), words);
+            Files.write(target.resolve("position"), position);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @BeforeEach
+    void createDatabase() throws IOException {
+        Files.writeString(Files.createDirectory(path("db")).resolve("words"), "tea");
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T keep(T part) {
+        open.push(part);
+        return part;
+    }
+
+    private Path path(String name) {
+        return temporary.resolve(name);
+    }
+
+    private int port(String name) {
+        return ports.computeIfAbsent(name, any -> LocalPorts.free());
+    }
+
+    private String address(String name) {
+        return "127.0.0.1:" + port(name);
+    }
+
+    private Path config(String cluster, String id, boolean joins) throws IOException {
+        return Files.writeString(
+                path(id + ".yaml"),
+                "cluster: {id: " + cluster + ", join: " + joins + "}\nnode: {id: " + id + ", data_directory: '"
+                        + path(id)
+                        + "', client_port: " + port("clients of " + id) + "}\nencryption: {key: '" + KEY + "'}\nnodes: "
+                        + IDS.stream()
+                                .map(each -> "{id: " + each + ", address: 127.0.0.1, port: " + port(each) + "}")
+                                .toList());
+    }
+
+    /** Runs a command that makes the data directory of a node from a file or directory. */
+    private Cli.Result make(String cluster, String id, String command, String source) throws IOException {
+        List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+        words.addAll(List.of(path(source).toString(), "--config=" + config(cluster, id, false)));
+        return Cli.run(words);
+    }
+
+    private Cli.Result balsa(String line, String... at) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
+        words.add("--timeout=1m");
+        words.add("--cluster=" + Stream.of(at).map(this::address).collect(Collectors.joining(",")));
+        return Cli.run(words);
+    }
+
+    private RaftGroup.Builder<Store> member(String cluster, String id, List<String> listed) {
+        RaftGroup.Builder<Void> builder = RaftGroup.builder(id);
+        listed.forEach(each -> builder.member(each, address(each)));
+        return builder.clusterId(cluster)
+                .encryption(KEY)
+                .requestTimeout(TestTimeouts.DEFAULT)
+                .options(raft -> raft.handoverTimeout(Duration.ZERO))
+                .dataDirectory(path(id))
+                .diskState(Store::new);
+    }
+
+    private RaftGroup<Store> start(String id) {
+        return keep(member("shop", id, IDS).start());
+    }
+
+    private RaftGroup<Store> imported(String id) throws IOException {
+        make("shop", id, "data import --from", "db").succeeded();
+        return start(id);
+    }
+
+    private RaftGroup<Store> joined(String id) {
+        RaftGroup<Store> member = keep(member("shop", id, IDS).join().start());
+        balsa("member add " + id + " " + address(id), "n1").succeeded();
+        balsa("member promote " + id, "n1").succeeded();
+        return member;
+    }
+
+    private RaftGroups host(String id) {
+        RaftGroups.Builder builder = RaftGroups.builder(id);
+        IDS.forEach(each -> builder.member(each, address(each)));
+        return keep(builder.clusterId("shop")
+                .encryption(KEY)
+                .requestTimeout(TestTimeouts.DEFAULT)
+                .dataDirectory(path(id))
+                .eachGroup(group -> group.diskState(Store::new))
+                .open());
+    }
+
+    private static String add(RaftGroup<Store> group, String word) {
+        group.propose(word.getBytes(UTF_8)).join();
+        return group.read(store -> store.words).join();
+    }
+
+    private static void awaitExclusion(Supplier<NodeStatus> node, String text) {
+        Awaitility.await().untilAsserted(() -> assertThat(node.get().exclusion())
+                .hasValueSatisfying(why -> assertThat(why.detail()).contains(text)));
+    }
+
+    @Test
+    void anImportedDatabaseReachesNewMembersAndBackups() throws Exception {
+        assertThat(add(imported("n1"), "milk")).isEqualTo("tea milk");
+        closeAll();
+        start("n1");
+
+        assertThat(add(joined("n2"), "salt")).isEqualTo("tea milk salt");
+        assertThat(path("db").toFile().list()).containsExactly("words");
+        balsa("backup save " + path("backup"), "n2").succeeded();
+        closeAll();
+        make("shop-2", "n3", "backup restore", "backup").succeeded();
+        assertThat(add(keep(member("shop-2", "n3", IDS).start()), "rice")).isEqualTo("tea milk salt rice");
+        assertThatThrownBy(member("shop-2", "n2", IDS).join()::start).hasMessageContaining("belongs to cluster 'shop'");
+    }
+
+    @Test
+    void theStoreOfAGroupIsImportedOnlyUnderAnotherName() throws Exception {
+        imported("n1").close();
+        make("shop", "n2", "data import --from", "n1/state/store").succeeded();
+        assertThat(make("other", "n3", "data import --output=json --from", "n1/state/store")
+                        .json())
+                .containsEntry("event", "imported");
+
+        assertThatThrownBy(() -> start("n2")).hasMessageContaining("with a new cluster ID");
+        assertThat(add(keep(member("other", "n3", IDS).start()), "milk")).isEqualTo("tea milk");
+    }
+
+    @Test
+    void anImportedStoreIsNeverTakenForAnotherOrAnEmptyOne() throws Exception {
+        add(imported("n1"), "milk");
+        closeAll();
+
+        Files.delete(path("n1/state/store/position"));
+        assertThatThrownBy(() -> start("n1")).hasMessageContaining("has lost the position");
+        Files.delete(path("n1/state/store/words"));
+        assertThatThrownBy(() -> start("n1")).hasMessageContaining("has lost its files");
+    }
+
+    @Test
+    void aDatabaseThatChangesDuringItsImportIsRejected() throws Exception {
+        ImportedStore store = new ImportedStore(path("db"), path("n1"));
+        Files.writeString(path("db/words"), "tea milk");
+
+        assertThatThrownBy(() -> store.seed(path("n1"), store.last(), OutputStream.nullOutputStream()))
+                .hasMessageContaining("close the database");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop,  n2, data import --from,    missing,  is not a readable directory with files",
+        "shop,  n2, data import --from,    db/words, is not a readable directory with files",
+        "shop,  n2, data import --from,    .,        contains the new data directory",
+        "shop,  n2, data import --from,    n1,       use 'balsa recover'",
+        "shop,  n1, data import --from,    db,       is not empty",
+        "shop,  n2, recover --yes --from,  n1,       choose a new one",
+        "other, n1, recover --yes --from,  n1,       is not empty",
+        "other, n2, recover --from,        n1,       nothing was done",
+        "shop,  n2, data restore --from,   n1,       is not a member",
+        "shop,  n1, data restore --from,   n1,       is not empty"
+    })
+    void aWrongOrderChangesNothing(String cluster, String id, String command, String source, String why)
+            throws Exception {
+        add(imported("n1"), "milk");
+        closeAll();
+
+        Cli.Result result = make(cluster, id, command, source);
+
+        assertThat(result.err()).contains(why);
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(path("n2")).doesNotExist();
+        assertThat(add(start("n1"), "salt")).isEqualTo("tea milk salt");
+    }
+
+    @Test
+    void theDirectoryOfARunningMemberIsNotRead() throws Exception {
+        imported("n1");
+
+        assertThat(make("shop", "n2", "data restore --from", "n1").err()).contains("stop the node first");
+        assertThat(make("other", "n2", "recover --yes --from", "n1").err()).contains("stop the node first");
+    }
+
+    @Test
+    void serversThatAllRestoreOneBackupStopUntilOneHistoryIsLeft() throws Exception {
+        try (ServedNode former = new NodePlace().start("orders", path("former"))) {
+            former.run("backup", "save", path("backup").toString()).succeeded();
+        }
+        List<ServedNode> nodes = new ArrayList<>();
+        for (String id : IDS) {
+            make("shop", id, "backup restore", "backup").succeeded();
+            nodes.add(keep(ServedNode.start(config("shop", id, false))));
+            if (id.equals("n1")) {
+                balsa("kv put city Lisbon", "clients of n1").succeeded();
+            }
+        }
+        nodes.forEach(node -> awaitExclusion(node.node()::status, "has another history of cluster 'shop'"));
+        assertThat(balsa("status", "clients of n1").exitCode()).isNotZero();
+
+        closeAll();
+        keep(ServedNode.start(config("shop", "n1", false)));
+        Cli.run("data", "discard", "--yes", "--data=" + path("n2")).succeeded();
+        try (ServedNode empty = ServedNode.start(config("shop", "n2", true))) {
+            Awaitility.await().until(empty.node()::mustStartAgain);
+        }
+        keep(ServedNode.start(config("shop", "n2", true)));
+        Awaitility.await()
+                .until(() -> Files.readString(path("n1/known-peers-lineages")).contains("n2.disk-"));
+        balsa("member add n2 " + address("n2"), "clients of n1").succeeded();
+        balsa("member promote n2", "clients of n1").succeeded();
+        assertThat(balsa("kv get city", "clients of n2").succeeded()).contains("Lisbon");
+    }
+
+    @Test
+    void aGroupThatHasGrownKeepsServingBesideARival() throws Exception {
+        RaftGroup<Store> first = imported("n1");
+        joined("n2");
+
+        awaitExclusion(imported("n3")::status, "has another history");
+
+        assertThat(add(first, "milk")).isEqualTo("tea milk");
+        assertThat(balsa("status", "n1", "n3").exitCode()).isEqualTo(ExitCode.SEVERAL_CLUSTERS.code());
+    }
+
+    /** Each lists only itself, so they meet only when one is added. */
+    @ParameterizedTest
+    @CsvSource({"true, n1, n2", "true, n2, n1", "false, n1, n2"})
+    void aRivalThatIsAddedKeepsItsWrites(boolean areImported, String leader, String added) throws Exception {
+        Map<String, RaftGroup<Store>> members = new HashMap<>();
+        for (String id : List.of("n1", "n2")) {
+            if (areImported) {
+                make("shop", id, "data import --from", "db").succeeded();
+            }
+            members.put(id, keep(member("shop", id, List.of(id)).start()));
+            add(members.get(id), id);
+        }
+        assertThat(balsa("status", "n1", "n2").err()).contains("have different histories");
+
+        // The leader may meet its rival before it responds.
+        CompletableFuture<?> unused =
+                members.get(leader).changeMembers(new MembershipChange.AddLearner(NodeId.of(added), address(added)));
+        awaitExclusion(members.get(added)::status, "has another history");
+        closeAll();
+
+        assertThat(add(start(added), "milk")).endsWith(added + " milk");
+    }
+
+    @Test
+    void hostsThatAllGetOneGroupStopItAndKeepItsData() throws Exception {
+        List<RaftGroup<Store>> replicas = new ArrayList<>();
+        for (String id : IDS) {
+            make("shop", id, "data import --group=teas --from", "db").succeeded();
+            replicas.add(host(id).group("teas", Store.class).orElseThrow());
+            if (id.equals("n1")) {
+                add(replicas.get(0), "milk");
+            }
+        }
+        replicas.forEach(replica -> awaitExclusion(replica::status, "has another history of group 'teas'"));
+        Cli.Result status = balsa("status", "n1", "n2", "n3");
+        assertThat(status.out()).contains("has another history");
+        assertThat(status.exitCode()).isNotZero();
+        assertThat(make("shop", "n1", "recover --yes --group=teas-2 --from", "n1/group-teas")
+                        .err())
+                .contains("in use");
+
+        closeAll();
+        make("shop", "n1", "recover --yes --group=teas-2 --from", "n1/group-teas")
+                .succeeded();
+        RaftGroups second = IDS.stream().map(this::host).toList().get(1);
+        second.delete("teas").join();
+        second.join("teas-2").join();
+        assertThat(add(second.group("teas-2", Store.class).orElseThrow(), "salt"))
+                .isEqualTo("tea milk salt");
+    }
+
+    /** The member n1 gets the older copy, and n2 the same one, a newer one, or none. */
+    @ParameterizedTest
+    @ValueSource(strings = {"older", "newer", "none"})
+    void membersRunOnlyOnTheSameCopyOfADataDirectory(String copyForSecond) throws Exception {
+        imported("n1");
+        add(joined("n2"), "milk");
+        closeAll();
+        for (Path file : StoreDirectory.walk(path("n1"))) {
+            Files.copy(file, path("older").resolve(path("n1").relativize(file)));
+        }
+        start("n1");
+        add(start("n2"), "salt");
+        closeAll();
+
+        Files.move(path("n1"), path("discarded"));
+        make("shop", "n1", "data restore --from", "older").succeeded();
+        if (!copyForSecond.equals("none")) {
+            Files.move(path("n2"), path("newer"));
+            make("shop", "n2", "data restore --from", copyForSecond).succeeded();
+        }
+        RaftGroup<Store> first = start("n1");
+        start("n2");
+
+        if (copyForSecond.equals("older")) {
+            assertThat(add(first, "rice")).isEqualTo("tea milk rice");
+        } else {
+            awaitExclusion(first::status, "not the one that they know");
+        }
+    }
+}

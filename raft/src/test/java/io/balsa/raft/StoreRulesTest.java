@@ -58,8 +58,9 @@ class StoreRulesTest extends GroupFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"waited, 1", "waited, 2000000", "applied, 1", "synced, 1"})
-    void filesThatAreCopiedInAfterAStartAreRejectedAndKept(String before, int bytes) throws Exception {
+    @CsvSource({"waited, words, 1", "waited, words, 2000000", "applied, words, 1", "synced, words, 1", "synced, more, 1"
+    })
+    void filesThatAreCopiedInAfterAStartAreRejectedAndKept(String before, String file, int bytes) throws Exception {
         RaftGroup.Builder<Database> builder =
                 before.equals("waited") ? builder().join() : builder();
         try (RaftGroup<Database> group = start(builder)) {
@@ -70,15 +71,15 @@ class StoreRulesTest extends GroupFixture {
                 get(group.snapshotNow());
             }
         }
-        Files.writeString(state("store/words"), "\n" + "x".repeat(bytes));
+        Files.writeString(state("store/" + file), "\n" + "x".repeat(bytes));
 
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> start(builder))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContainingAll("has files but no position", "balsa data import");
+                    .hasMessageContainingAll("has files that no command has written", "balsa data import");
         }
         Files.move(state("store"), data.resolve("away"));
-        assertThat(data.resolve("away/words")).hasSize(bytes + 1L);
+        assertThat(data.resolve("away/" + file)).hasSize(bytes + 1L);
         start(builder);
     }
 

@@ -283,6 +283,7 @@ class RestoreRulesTest {
         assertThat(make("other", "n2", "recover --yes --from", "n1").err()).contains("stop the node first");
     }
 
+    @Tag("full")
     @Test
     void serversThatAllRestoreOneBackupStopUntilOneHistoryIsLeft() throws Exception {
         try (ServedNode former = new NodePlace().start("orders", path("former"))) {
@@ -313,6 +314,7 @@ class RestoreRulesTest {
         assertThat(balsa("kv get city", "clients of n2").succeeded()).contains("Lisbon");
     }
 
+    @Tag("full")
     @Test
     void aGroupThatHasGrownKeepsServingBesideARival() throws Exception {
         RaftGroup<Store> first = imported("n1");

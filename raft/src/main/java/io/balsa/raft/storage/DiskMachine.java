@@ -31,6 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * Runs a {@link DiskState} as the state machine of a node.
@@ -168,7 +169,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
     }
 
-    /** Opens the store at a start. One without a position must hold no data, unless it was just imported or restored. */
+    /** Opens the store at a start. One that has applied no command must hold no data, unless it was just imported or restored. */
     private void openFirst(LogStorage log, Optional<SnapshotMetadata> marked) {
         try {
             StoreOrigin origin = StoreOrigin.of(directory);
@@ -179,7 +180,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 StoreOrigin.forget(directory);
             }
             openStore();
-            if (position.index() > 0) {
+            if (position.index() > 0 && !(origin == StoreOrigin.FOREIGN && hasAppliedNoCommand(log))) {
                 StoreOrigin.forget(directory);
             } else if (formerGroup.isPresent()) {
                 if (isImported() && log.lastIndex() > marked.orElseThrow().index()) {
@@ -187,7 +188,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 }
             } else if (origin == StoreOrigin.FOREIGN) {
                 throw new StorageException("the store in " + directory.store()
-                        + " has files but no position, so its data is not in the log, and other members would never get it."
+                        + " has files that no command has written, so its data is not in the log, and other members would never get it."
                         + " Move the files away, and propose their data as commands, or begin a new group with them:"
                         + " balsa data import");
             } else if (origin == StoreOrigin.UNKNOWN || (origin == StoreOrigin.OWN && log.lastIndex() > 0)) {
@@ -200,6 +201,15 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         } catch (IOException e) {
             throw DurableFiles.writeFailure("prepare", directory.store(), e);
         }
+    }
+
+    private boolean hasAppliedNoCommand(LogStorage log) {
+        return formerGroup.isEmpty()
+                && log.firstIndex() == 1
+                && position.index() <= log.lastIndex()
+                && LongStream.rangeClosed(1, position.index())
+                        .noneMatch(index ->
+                                log.read(index, index, REPLAY_BYTES).get(0).type() == EntryType.COMMAND);
     }
 
     private boolean isImported() {

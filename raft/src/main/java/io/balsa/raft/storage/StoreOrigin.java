@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Who has written the files of a closed store. That matters if it has no position: it is empty then, or holds data that is not in the log.
+ * Who has written the files of a closed store. That matters if it has applied no command: it is empty then, or holds data that is not in the log.
  * An empty database has files too, so a member records their checksum in {@code began-empty} while its store is closed.
  */
 enum StoreOrigin {

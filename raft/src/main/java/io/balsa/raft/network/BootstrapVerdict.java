@@ -19,6 +19,8 @@ public enum BootstrapVerdict {
     NOT_A_MEMBER,
     /** This server bootstraps too, from a list without the peer. */
     NOT_LISTED,
+    /** This server has no data either, and its list conflicts with that of the peer. */
+    OTHER_LIST,
     /** The peer is a voter that this server has never met, so it can't tell whether the peer has lost its data. */
     NOT_MET,
     /** This server belongs to a cluster, and does not know its members yet. */
@@ -31,7 +33,7 @@ public enum BootstrapVerdict {
      */
     public static BootstrapVerdict of(Identification.Stage stage, Configuration members, NodeId peer, boolean hasMet) {
         if (stage == Identification.Stage.JOINING) {
-            // It knows that it began without data, like an initial member, and may be listed as one.
+            // It may be listed as an initial member. Introductions compares the two lists.
             return CONSENT;
         }
         if (members.isEmpty()) {
@@ -44,5 +46,10 @@ public enum BootstrapVerdict {
             return hasMet ? CONSENT : NOT_MET;
         }
         return members.isMember(peer) ? ADDED : NOT_A_MEMBER;
+    }
+
+    /** The verdict for a peer that says whether it would join an existing cluster, and wait there until the leader adds it. */
+    public BootstrapVerdict orJoin(boolean mayJoin) {
+        return mayJoin && this == NOT_A_MEMBER ? ADDED : this;
     }
 }

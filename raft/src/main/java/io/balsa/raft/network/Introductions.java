@@ -6,12 +6,14 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.Refusal;
+import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.proto.PeerFrame;
 import io.balsa.raft.storage.Introduction;
 import io.balsa.raft.storage.KnownPeers;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Describes the data directory of this server to its peers, and checks theirs: each node id must keep its directory, and the directory must
@@ -45,6 +47,7 @@ final class Introductions {
     private final NodeIdentity self;
     private final KnownPeers knownPeers;
     private final Groups groups;
+    private volatile NodeList list = NodeList.UNKNOWN;
     private volatile Lineage lineage;
     private volatile MemberCommands commands = MemberCommands.TOOL;
 
@@ -58,6 +61,14 @@ final class Introductions {
     /** Sets the commands that refused peers are told to use. */
     void setMemberCommands(MemberCommands newCommands) {
         commands = newCommands;
+    }
+
+    void setList(NodeList newList) {
+        list = newList;
+    }
+
+    NodeList list() {
+        return list;
     }
 
     /** The data directory of this server has a new mark. */
@@ -122,6 +133,24 @@ final class Introductions {
         return groups.judgeBootstrap(peer, knownPeers.hasMet(peer));
     }
 
+    /**
+     * Also compares the lists. Initial members with different lists could form two majorities. A server that waits to join can't tell whether the
+     * cluster exists, so it consents only to a peer that must also ask every node in this server's list.
+     */
+    BootstrapVerdict judgeBootstrap(NodeId peer, Hello hello) {
+        BootstrapVerdict verdict = judgeBootstrap(peer).orJoin(hello.getMayJoin());
+        Set<String> theirs = Set.copyOf(hello.getListedList());
+        if (verdict != BootstrapVerdict.CONSENT
+                || theirs.isEmpty()
+                || list.names().isEmpty()) {
+            return verdict;
+        }
+        boolean conflicts = groups.areFounding()
+                ? !theirs.equals(list.names())
+                : groups.areJoining() && !theirs.containsAll(list.names());
+        return conflicts ? BootstrapVerdict.OTHER_LIST : verdict;
+    }
+
     boolean isFounding() {
         return groups.areFounding();
     }
@@ -136,6 +165,11 @@ final class Introductions {
                 mustJoin(
                         peer,
                         "node " + self.nodeId() + " bootstraps " + cluster + " without node " + peer
+                                + "; give all initial members the same list, or");
+            case OTHER_LIST ->
+                mustJoin(
+                        peer,
+                        "node " + self.nodeId() + " has another list, " + list.names()
                                 + "; give all initial members the same list, or");
             case UNKNOWN ->
                 mustJoin(
@@ -152,11 +186,12 @@ final class Introductions {
     }
 
     private Optional<Objection> mustJoin(NodeId peer, String why) {
-        return Optional.of(new Objection(
-                HelloReply.Verdict.UNKNOWN_NODE,
-                why
-                        + " let the node join (cluster.join: true in its configuration, balsa.join in Spring Boot, join() in a"
-                        + " program), and add it: " + commands.add(peer, Optional.empty())));
+        String join = list.isFollowed()
+                ? " wait: "
+                : " let the node join (cluster.join: true in its configuration, balsa.join in Spring Boot, join() in a"
+                        + " program), and add it: ";
+        return Optional.of(
+                new Objection(HelloReply.Verdict.UNKNOWN_NODE, why + join + commands.add(peer, Optional.empty())));
     }
 
     /** Whether this server knows another data directory under the id of a peer. */

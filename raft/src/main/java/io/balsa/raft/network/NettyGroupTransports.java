@@ -389,6 +389,11 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
         connections.introductions().setMemberCommands(commands);
     }
 
+    /** Sets the list of a server with one group, which it compares with those of its peers before a bootstrap. */
+    public void setList(NodeList list) {
+        connections.introductions().setList(list);
+    }
+
     /** Tells the peers that the data directory of this server has a new mark; see {@link DataDirectory#addMark}. */
     public void marked(Lineage lineage) {
         connections.introductions().marked(lineage);

@@ -401,10 +401,10 @@ final class PeerConnections {
 
     /** The first frame on a connection to a peer. */
     Hello hello(NodeId peer) {
-        return PeerHandshake.hello(identity, introductions.own(), ownAddress, peer, versions).toBuilder()
+        Hello.Builder hello = PeerHandshake.hello(identity, introductions.own(), ownAddress, peer, versions).toBuilder()
                 .setServesGroups(clients != null)
-                .setFounding(groups.areFounding())
-                .build();
+                .setFounding(groups.areFounding());
+        return introductions.list().addTo(hello);
     }
 
     /** The frame that is sent several times in each idle timeout. */

@@ -120,7 +120,7 @@ final class PeerGate {
                     "another process is running with node id " + peer + "; stop one of the two");
         }
         BootstrapVerdict bootstrap =
-                hello.getFounding() ? introductions.judgeBootstrap(peer) : BootstrapVerdict.CONSENT;
+                hello.getFounding() ? introductions.judgeBootstrap(peer, hello) : BootstrapVerdict.CONSENT;
         Optional<Introductions.Objection> objection =
                 introductions.objectionToBootstrap(peer, bootstrap).or(() -> introductions.meet(peer, introduction));
         if (objection.isPresent()) {

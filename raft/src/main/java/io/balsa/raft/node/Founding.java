@@ -83,7 +83,7 @@ final class Founding {
         identification.reached(Identification.Stage.JOINING);
         mustJoin = true;
         missing.clear();
-        LOG.info("node {} was added to cluster '{}', so it joins that instead of bootstrapping one", self, clusterId);
+        LOG.info("node {} has found cluster '{}', so it joins that instead of bootstrapping one", self, clusterId);
     }
 
     /** True once after this server has turned to joining: its core must then forget the initial members. Only for the driver; never blocks. */

@@ -26,7 +26,7 @@ public interface Identification {
     void reached(Stage stage);
 
     /**
-     * Whether a peer has responded to this server's bootstrap that the group exists, and has added it as a learner. It is set before that peer's
+     * Whether a peer has responded to this server's bootstrap that the group exists, and that this server must join it. It is set before that peer's
      * {@link Transport.Receiver#onWelcome}, which is no consent then.
      */
     default boolean isAdded() {

@@ -1,0 +1,102 @@
+package io.balsa.raft.network;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.proto.Hello;
+import io.balsa.raft.proto.HelloReply;
+import io.balsa.raft.storage.Introduction;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/**
+ * Asks the peers of a node without data, before it starts, whether its ID belongs to another data directory. A running node can't change its ID, so
+ * it would need a second start if it learned that from its own connections. For one use.
+ */
+public final class NameProbe {
+    private static final long TIMEOUT_MILLIS = 5_000;
+
+    private final Hello hello;
+    private final Tls tls;
+    private final NetworkThreads threads;
+    private final CompletableFuture<Boolean> isTaken = new CompletableFuture<>();
+
+    /** A probe with the handshake that the node itself would send. */
+    public NameProbe(NodeIdentity self, Introduction directory, NodeList list, Tls tls, NetworkThreads threads) {
+        // A peer may have rejoined under another ID than the list has.
+        this.hello =
+                list.addTo(PeerHandshake.hello(self, directory, "", self.nodeId(), ProtocolVersions.CURRENT).toBuilder()
+                        .clearWantedNodeId()
+                        .setFounding(!directory.joining()));
+        this.tls = tls;
+        this.threads = threads;
+    }
+
+    /** Whether a peer rejects the ID for good. Waits until one does, or all have responded or failed, for at most 5 s. */
+    public boolean isTaken(Collection<HostAndPort> peers) {
+        CompletableFuture<?> unused = all(peers.stream().map(peer -> threads.resolve(peer.host())
+                        .thenCompose(addresses -> all(Arrays.stream(addresses).map(address -> ask(peer, address))))))
+                .whenComplete((done, failure) -> isTaken.complete(false));
+        try {
+            return isTaken.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException noResponse) {
+            return false;
+        } finally {
+            isTaken.complete(false);
+        }
+    }
+
+    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> attempts) {
+        return CompletableFuture.allOf(attempts.toArray(CompletableFuture[]::new));
+    }
+
+    // The close future reports every outcome.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private CompletableFuture<Void> ask(HostAndPort peer, InetAddress address) {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        HandshakeDialer handshake = new HandshakeDialer(
+                hello, ProtocolVersions.CURRENT, Handshake.MAX_FRAME_BYTES, TIMEOUT_MILLIS, new Outcome());
+        Channel channel = Dialer.connect(
+                        threads.nextLoop(),
+                        new InetSocketAddress(address, peer.port()),
+                        TIMEOUT_MILLIS,
+                        opened -> ConnectionPipeline.ofDialer(opened, tls, peer.host(), TIMEOUT_MILLIS, handshake))
+                .channel();
+        channel.closeFuture().addListener(done -> closed.complete(null));
+        // A late handshake would displace the node's own connection.
+        isTaken.thenRun(channel::close);
+        return closed;
+    }
+
+    private final class Outcome implements HandshakeDialer.Outcome {
+        @Override
+        public ChannelHandler onWelcome(ChannelHandlerContext context, Handshake.Welcome welcome) {
+            return null;
+        }
+
+        @Override
+        public void onVerdict(HelloReply reply, String text) {
+            if (reply.getVerdict() == HelloReply.Verdict.OTHER_DIRECTORY
+                    || reply.getVerdict() == HelloReply.Verdict.REMOVED) {
+                isTaken.complete(true);
+            }
+        }
+
+        @Override
+        public void onRefused(String reason, String text) {
+            // The node's own connections report it.
+        }
+    }
+}

@@ -15,6 +15,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.DiskState;
@@ -356,6 +357,7 @@ public final class RaftGroup<M> implements AutoCloseable {
 
         private Builder(String nodeId) {
             super(nodeId, CLUSTER_ID);
+            settings.commands = new GroupMemberCommands();
         }
 
         @Override
@@ -370,7 +372,33 @@ public final class RaftGroup<M> implements AutoCloseable {
 
         @Override
         String wayOut() {
-            return "move this member's data directory aside, and start it again; awaitReady then says how it rejoins";
+            return "move this member's data directory aside, and start it again"
+                    + (settings.restoresLost ? "" : "; awaitReady then says how it rejoins");
+        }
+
+        /**
+         * Makes the membership follow the {@link #member} list: edit it, and restart the nodes one at a time. Set it on all nodes. Default: off.
+         *
+         * <p>The leader adds a running node without data that a majority of the voters list, and promotes it once it has been caught up and healthy
+         * for 5 s. It needs no {@link #join}. The leader removes a voter, for good, once all voters that stay have taken it off their lists, unless that
+         * would cost the quorum. {@link RaftGroup#health} says what is pending, and why.
+         */
+        public Builder<M> followMemberList() {
+            settings.followsList = true;
+            return this;
+        }
+
+        /**
+         * Lets a member that has lost its data rejoin without an operator. It starts with an empty data directory, and once its former instance has
+         * been silent for 10 s, it gets all data and votes again. Set it on all nodes, and only where an empty directory means that the former one is
+         * lost. Default: off.
+         *
+         * <p>With this or {@link #followMemberList}, {@link #start} on an empty directory first asks the other members, for up to 5 s. If it reaches
+         * none, the node may need a second start; see {@link RaftGroup#mustStartAgain}.
+         */
+        public Builder<M> restoreLostMembers() {
+            settings.restoresLost = true;
+            return this;
         }
 
         /**
@@ -476,10 +504,12 @@ public final class RaftGroup<M> implements AutoCloseable {
             // Checked first, so that a wrong setting opens nothing.
             Map<NodeId, HostAndPort> members = settings.checkedMembers();
             RaftOptions options = checkedOptions(HeapBounds.ofThisProcess().raftOptions());
+            Supplier<Tls> ofPeers = () -> Tls.openForNode(tls, members.get(id).host());
             return UsedStates.start(
                     newReplica.get(),
                     replica -> OpenParts.create(
-                            "node " + id, parts -> start(new NodeParts(settings, parts), replica, members, options)));
+                            "node " + id,
+                            parts -> start(new NodeParts(settings, parts, ofPeers), replica, members, options)));
         }
 
         private RaftGroup<M> start(
@@ -492,7 +522,6 @@ public final class RaftGroup<M> implements AutoCloseable {
             port.clients().serveOnly(ONLY_GROUP);
             connections.serve(port.clients());
             GroupPeers peers = GroupPeers.over(connections, options, applicationVersion);
-            connections.setMemberCommands(new GroupMemberCommands());
             RaftNode node = parts.start(
                     replica.kindIn(settings.dataDirectory()),
                     builder -> assembly.describe(builder.transport(transport.apply(connections)), options));

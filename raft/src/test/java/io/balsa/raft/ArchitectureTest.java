@@ -38,6 +38,7 @@ class ArchitectureTest {
     private static final String THREADS = ROOT + ".threads";
     private static final String HOSTED = ROOT + ".hosted";
     private static final String HEALTH = ROOT + ".health";
+    private static final String MEMBERS = ROOT + ".members";
     private static final String SESSIONS = ROOT + ".sessions";
     private static final String NODE = ROOT + ".node";
     private static final String CLIENT = ROOT + ".client";
@@ -101,7 +102,11 @@ class ArchitectureTest {
     static final ArchRule THREADS_KNOW_ONLY_PORT = ours(THREADS, PORT, THREADS);
 
     @ArchTest
-    static final ArchRule NODE_KNOWS_NO_ADAPTER = ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, SESSIONS, NODE);
+    static final ArchRule NODE_KNOWS_NO_ADAPTER =
+            ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, SESSIONS, MEMBERS, NODE);
+
+    @ArchTest
+    static final ArchRule MEMBERS_KNOW_NO_NODE = ours(MEMBERS, CORE, PORT, MEMBERS);
 
     @ArchTest
     static final ArchRule HEALTH_KNOWS_NO_NODE = ours(HEALTH, CORE, PORT, HEALTH);
@@ -144,7 +149,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ASSEMBLY_KNOWS_NO_CLIENT =
-            ours(ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, STORAGE, NETWORK, MEMORY, ASSEMBLY);
+            ours(ASSEMBLY, CORE, PORT, THREADS, NODE, ADAPTER, STORAGE, NETWORK, MEMORY, MEMBERS, ASSEMBLY);
 
     /** That package is for applications. */
     @ArchTest

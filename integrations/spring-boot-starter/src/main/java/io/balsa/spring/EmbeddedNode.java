@@ -5,6 +5,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
@@ -101,6 +102,7 @@ final class EmbeddedNode implements AutoCloseable {
         return new EmbeddedNode(
                 binder.bindOrCreate("", BalsaProperties.class),
                 new NodeProperties(
+                        false,
                         false,
                         defaults.encryption(),
                         defaults.audit(),
@@ -199,6 +201,7 @@ final class EmbeddedNode implements AutoCloseable {
         BalsaProperties.Snapshot snapshot = properties.snapshot();
         CoordinationNode.Builder builder = CoordinationNode.builder(properties.nodeId())
                 .clusterId(properties.clusterId())
+                .settingNames(SettingNames.SPRING)
                 .listenHost(properties.bindAddress())
                 .clientPort(properties.clientPort())
                 .clientHost(properties.clientAddress())
@@ -217,6 +220,9 @@ final class EmbeddedNode implements AutoCloseable {
         properties.nodes().forEach(builder::member);
         if (properties.join()) {
             builder.join();
+        }
+        if (more.followNodeList()) {
+            builder.followMemberList();
         }
         if (more.restoreLostNodes()) {
             builder.restoreLostMembers();
@@ -296,7 +302,12 @@ final class EmbeddedNode implements AutoCloseable {
     }
 
     private String actionForLostData() {
-        return "While a majority of the other nodes has its data, move the directory aside and start with an empty one. Restart the"
+        String discard =
+                "While a majority of the other nodes has its data, move the directory aside and start with an empty one.";
+        if (more.restoreLostNodes()) {
+            return discard;
+        }
+        return discard + " Restart the"
                 + " application once more when it logs that the node has no data. Then let the node rejoin under the same name:"
                 + " balsa member restore " + properties.nodeId() + ".";
     }

@@ -26,12 +26,14 @@ import org.springframework.util.unit.DataSize;
  * The keys of a server's configuration that an embedded node has beside those of {@link BalsaProperties}. Not a bean, since the node may
  * start before there are any; the annotation gives IDEs the names.
  *
+ * @param followNodeList Whether the membership follows balsa.nodes: the leader adds and removes nodes when an edited list is rolled out.
  * @param restoreLostNodes Whether this node, while it leads, lets a node rejoin that has lost its data. Set it only where an empty data
  *     directory means that the old one is lost.
  * @param cap The section cap of a server's configuration, which says what the node does in a partition. Needs balsa-cap.
  */
 @ConfigurationProperties("balsa")
 record NodeProperties(
+        @DefaultValue("false") boolean followNodeList,
         @DefaultValue("false") boolean restoreLostNodes,
         @DefaultValue Encryption encryption,
         @DefaultValue Audit audit,

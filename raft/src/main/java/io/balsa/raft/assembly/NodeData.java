@@ -46,6 +46,12 @@ public final class NodeData {
                 settings.memory());
     }
 
+    /** Gives the directory, which has no data, another id. */
+    NodeData onNewDisk() {
+        directory.orElseThrow().becomeNewDisk();
+        return new NodeData(clusterId, id, directory, memory);
+    }
+
     /** The id of the node. It is not the node's name if the node came back under that name without its earlier data. */
     public NodeId id() {
         return id;

@@ -7,12 +7,19 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.MemberPolicy;
+import io.balsa.raft.members.MemberReconciler;
+import io.balsa.raft.members.ReconcilerThread;
+import io.balsa.raft.network.NameProbe;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.NodeList;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.Introduction;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.LogKinds;
 import io.balsa.raft.storage.StateKind;
@@ -20,7 +27,9 @@ import io.balsa.raft.threads.LoopTaskRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -49,19 +58,51 @@ public final class NodeParts implements AutoCloseable {
      * Opens a node's data directory.
      *
      * @param parts gets all parts of the node
+     * @param tls of the connections to the other members
      * @throws io.balsa.raft.adapter.MissingRuntimeFlagsException if the JVM lacks flags that the kind of log needs
      * @throws io.balsa.raft.adapter.DataDirectoryException if the directory is in use, is damaged, or belongs to
      *     another node
      */
-    public NodeParts(NodeSettings settings, OpenParts parts) {
+    public NodeParts(NodeSettings settings, OpenParts parts, Supplier<Tls> tls) {
         // Checked first, so that nothing is opened if it fails.
         LogKinds.requireAvailable(settings.logStorage);
         this.settings = settings;
         this.name = settings.id;
         this.parts = parts;
-        this.data = NodeData.open(parts, settings, settings.dataDirectory());
+        NodeData opened = NodeData.open(parts, settings, settings.dataDirectory());
         this.threads = parts.keep("network threads", NetworkThreads.ofNode(name.value(), settings.quickContinuations));
         this.runner = new LoopTaskRunner(threads.taskLoop());
+        this.data = isAutomatic() && hasLostData(opened, tls) ? opened.onNewDisk() : opened;
+    }
+
+    private boolean isAutomatic() {
+        return settings.followsList || settings.restoresLost;
+    }
+
+    /** Whether the directory has never taken part, and the cluster knows another one under its id. */
+    private boolean hasLostData(NodeData opened, Supplier<Tls> tls) {
+        DataDirectory directory = opened.directory().orElse(null);
+        if (directory == null || name.onNewDisk(directory.storeId()).isEmpty()) {
+            return false;
+        }
+        try (HardStateStorage votes = directory.openHardState()) {
+            if (votes.load().term() > 0) {
+                return false;
+            }
+        }
+        NodeIdentity self = opened.identity("");
+        Introduction empty = new Introduction(
+                self.storeId(),
+                directory.markStart(),
+                settings.joining || !opened.id().equals(name));
+        Map<NodeId, HostAndPort> peers = settings.checkedMembers();
+        peers.remove(name);
+        return new NameProbe(self, empty, list(), tls.get(), threads).isTaken(peers.values());
+    }
+
+    private NodeList list() {
+        return new NodeList(
+                new TreeSet<>(settings.listed().stream().map(NodeId::name).toList()), settings.followsList);
     }
 
     /** Closes everything that belongs to the node. Other parts may be added. */
@@ -110,6 +151,7 @@ public final class NodeParts implements AutoCloseable {
                         data.openKnownPeers(),
                         tls,
                         threads));
+        transport.setList(list());
         return transport;
     }
 
@@ -136,6 +178,9 @@ public final class NodeParts implements AutoCloseable {
         NodeData.Storage storage = data.openStorage(parts, settings.logStorage);
         data.directory().ifPresent(directory -> kind.check(directory.path(), storage.log(), storage.snapshots()));
         NodeId id = data.id();
+        MemberPolicy policy =
+                new MemberPolicy(settings.followsList, settings.restoresLost, settings.names, settings.commands);
+        transport.setMemberCommands(policy);
         RaftNode node = keep(
                 "node",
                 ofDirectory(description.apply(settings.describe(RaftNode.builder(id))
@@ -148,12 +193,18 @@ public final class NodeParts implements AutoCloseable {
                                 // The node closes its storage itself. It leaves the storage open if one of its threads
                                 // is still writing.
                                 .dutyRunner(runner)))
+                        .memberCommands(policy)
                         .build());
         // It closes them itself, or leaves them open when one of its threads still writes.
         parts.release(storage::owns);
         data.directory().ifPresent(directory -> kind.recordIn(directory.path()));
         warnOfDelays(node);
         node.start();
+        if (isAutomatic()) {
+            MemberReconciler reconciler =
+                    new MemberReconciler(policy, settings.listed(), node, transport, settings.clock);
+            keep("membership changes", ReconcilerThread.start(reconciler, node::status, transport.memberMessages()));
+        }
         if (id.isOnNewDisk() && node.members().isEmpty()) {
             node.status().exclusion().ifPresent(waiting -> LOG.warn("{}", waiting.detail()));
         }

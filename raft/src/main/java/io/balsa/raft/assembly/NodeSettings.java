@@ -4,8 +4,10 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.EncryptionKeys;
 import java.nio.file.Path;
@@ -33,6 +35,14 @@ public final class NodeSettings {
     public Clock clock = SystemClock.INSTANCE;
     /** Whether the node waits to be added to an existing group. */
     public boolean joining;
+    /** Whether the membership follows the lists of the nodes. */
+    public boolean followsList;
+    /** Whether the node, while it leads, lets members rejoin that have lost their data. */
+    public boolean restoresLost;
+    /** For messages. */
+    public SettingNames names = SettingNames.JAVA;
+    /** For messages. */
+    public MemberCommands commands = MemberCommands.TOOL;
     /** Whether the thread of the node may run continuations of the application. */
     public boolean quickContinuations;
 

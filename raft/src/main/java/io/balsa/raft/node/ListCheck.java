@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.MemberCommands;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -31,6 +32,10 @@ final class ListCheck {
             boolean isFounded,
             MemberCommands commands) {
         if (listed.isEmpty() || members.isEmpty() || names(listed).equals(names(members))) {
+            return Optional.empty();
+        }
+        if (isFounded && commands instanceof MemberPolicy policy && policy.followsList()) {
+            // The leader reports what is pending.
             return Optional.empty();
         }
         String difference = "node " + self + " is started with the list " + text(listed)

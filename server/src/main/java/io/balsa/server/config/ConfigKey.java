@@ -8,6 +8,7 @@ import java.util.Objects;
 enum ConfigKey {
     CLUSTER_ID("cluster.id", ConfigType.NAME),
     CLUSTER_JOIN("cluster.join", ConfigType.FLAG, "false"),
+    CLUSTER_FOLLOW_NODE_LIST("cluster.follow_node_list", ConfigType.FLAG, "false"),
     CLUSTER_RESTORE_LOST_NODES("cluster.restore_lost_nodes", ConfigType.FLAG, "false"),
     NODE_ID("node.id", ConfigType.NAME),
     NODE_DATA_DIRECTORY("node.data_directory", ConfigType.PATH),

@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
  * @param clientAddress the host by which clients reach it
  * @param nodes all voting members, including this node. A node that joins may list only some of them
  * @param join whether it waits to be added to a cluster
+ * @param followNodeList whether the membership follows the lists of the nodes
  * @param restoreLostNodes whether it lets nodes back in that have lost their data, while it leads
  * @param cap empty if the file has no section {@code cap}: then requests wait for the cluster as long as their clients do
  * @param tls empty for connections in plain text
@@ -54,6 +55,7 @@ public record ServerConfig(
         Optional<Integer> maxConnections,
         Optional<TlsOptions> tls,
         boolean join,
+        boolean followNodeList,
         boolean restoreLostNodes,
         RaftSettings raft,
         LogStorageKind logStorage,
@@ -157,6 +159,7 @@ public record ServerConfig(
                 tree.value(ConfigKey.NETWORK_MAX_CONNECTIONS.path()).map(value -> value.number(1, MAX_CONNECTIONS)),
                 readTls(tree),
                 withDefault(tree, ConfigKey.CLUSTER_JOIN, ConfigValue::flag),
+                withDefault(tree, ConfigKey.CLUSTER_FOLLOW_NODE_LIST, ConfigValue::flag),
                 withDefault(tree, ConfigKey.CLUSTER_RESTORE_LOST_NODES, ConfigValue::flag),
                 readRaft(tree),
                 withDefault(tree, ConfigKey.LOG_STORAGE, ConfigValue::logStorage),

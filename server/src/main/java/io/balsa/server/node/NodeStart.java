@@ -3,6 +3,7 @@ package io.balsa.server.node;
 import io.balsa.cap.CapStart;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
@@ -51,6 +52,7 @@ public final class NodeStart {
         CoordinationNode.Builder builder = CoordinationNode.builder(
                         config.nodeId().value())
                 .clusterId(config.clusterId())
+                .settingNames(SettingNames.SERVER)
                 .clientService(cap::before)
                 .accessObserver(config.audit().isPresent() ? audit : AccessObserver.NONE)
                 .dataDirectory(config.dataDirectory())
@@ -75,6 +77,9 @@ public final class NodeStart {
         tracing.ifPresent(builder::tracing);
         if (config.join()) {
             builder.join();
+        }
+        if (config.followNodeList()) {
+            builder.followMemberList();
         }
         if (config.restoreLostNodes()) {
             builder.restoreLostMembers();

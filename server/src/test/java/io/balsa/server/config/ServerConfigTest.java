@@ -59,7 +59,7 @@ class ServerConfigTest {
     void readsEverything() throws IOException {
         ServerConfig config = read(
                 """
-                cluster: {id: example, join: true, restore_lost_nodes: true}
+                cluster: {id: example, join: true, follow_node_list: true, restore_lost_nodes: true}
                 node:
                   id: n1
                   data_directory: /var/lib/balsa
@@ -95,6 +95,7 @@ class ServerConfigTest {
                         Optional.of(10_000),
                         Optional.of(TlsOptions.of(Path.of("n1.pem"), Path.of("n1-key.pem"), Path.of("authority.pem"))
                                 .withAnonymousClients()),
+                        true,
                         true,
                         true,
                         new ServerConfig.RaftSettings(7, 0, Duration.ofSeconds(3)),

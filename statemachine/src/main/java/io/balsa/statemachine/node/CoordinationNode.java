@@ -9,6 +9,7 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.Leadership;
@@ -317,7 +318,6 @@ public final class CoordinationNode implements AutoCloseable {
         String clientHost = "";
         int clientPort;
         OptionalInt maxConnections = OptionalInt.empty();
-        boolean restoringLostMembers;
         long maxStateBytes =
                 MemoryBudget.defaultStateBytes(HeapBounds.ofThisProcess().heapBytes());
         final RaftOptions.Builder options = HeapBounds.ofThisProcess().raftOptions();
@@ -330,7 +330,7 @@ public final class CoordinationNode implements AutoCloseable {
          * Adds a member of the cluster. Call it once for each member, also for this node. Each member has its own name and address.
          *
          * <p>At the first start, these are the founders of the cluster. Later, the data of the node say who the members are, and this list only
-         * where to find them. If it differs, the node logs a warning with the way to change the members.
+         * where to find them. If it differs, the node logs a warning, unless {@link #followMemberList} is set.
          *
          * @param address the address for other members, as {@code host:port}
          * @throws IllegalArgumentException if the same name was added with another address
@@ -350,12 +350,33 @@ public final class CoordinationNode implements AutoCloseable {
         }
 
         /**
-         * Lets members back in by itself that have lost their data, while this node leads. A member that starts with an empty data
-         * directory, and whose former self has been silent for 10 s, gets all data and votes again. Set it only where an empty directory
-         * means that the former one is lost.
+         * Makes the membership follow the {@link #member} list: edit it, and restart the nodes one at a time. Set it on all nodes. Default: off.
+         *
+         * <p>The leader adds a running node without data that a majority of the voters list, and promotes it once it has been caught up and healthy
+         * for 5 s. It needs no {@link #join}. The leader removes a voter, for good, once all voters that stay have taken it off their lists, unless that
+         * would cost the quorum. {@link CoordinationNode#health} says what is pending, and why.
+         */
+        public Builder followMemberList() {
+            settings.followsList = true;
+            return this;
+        }
+
+        /**
+         * Lets a member that has lost its data rejoin without an operator. It starts with an empty data directory, and once its former instance has
+         * been silent for 10 s, it gets all data and votes again. Set it on all nodes, and only where an empty directory means that the former one is
+         * lost. Default: off.
+         *
+         * <p>With this or {@link #followMemberList}, {@link #start} on an empty directory first asks the other members, for up to 5 s. If it reaches
+         * none, the node may need a second start; see {@link CoordinationNode#mustStartAgain}.
          */
         public Builder restoreLostMembers() {
-            this.restoringLostMembers = true;
+            settings.restoresLost = true;
+            return this;
+        }
+
+        /** For Balsa's own entry points: makes messages name the settings as their configuration does. */
+        public Builder settingNames(SettingNames names) {
+            settings.names = Objects.requireNonNull(names, "names");
             return this;
         }
 

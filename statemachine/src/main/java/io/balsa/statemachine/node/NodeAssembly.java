@@ -66,7 +66,7 @@ final class NodeAssembly {
                 description.tls, assembly.members.get(assembly.id).host());
         return OpenParts.create(
                 "node " + assembly.id,
-                parts -> assembly.start(new NodeParts(assembly.settings, parts), options, limits, tls));
+                parts -> assembly.start(new NodeParts(assembly.settings, parts, () -> tls), options, limits, tls));
     }
 
     private CoordinationNode start(NodeParts parts, RaftOptions options, TransportLimits limits, Tls tls) {
@@ -120,11 +120,6 @@ final class NodeAssembly {
                         .memory(memory)
                         .options(options));
         commands.join(node, transport);
-        if (description.restoringLostMembers) {
-            parts.keep(
-                    "restoring of lost members",
-                    new LostMembers(id, node::status, transport::onNewDisks, node::changeMembership).begin());
-        }
         server.forwardAs(new LeaderConnections.Member(node::leader, transport, NodeSessions.GROUP, gate::forwarded));
         MemberMessages messages = description.memberMessages.apply(transport.memberMessages());
         Verifier verifier = parts.keep(
@@ -151,7 +146,9 @@ final class NodeAssembly {
     }
 
     private LocalReplica replicaOf(CoordinationStateMachine stateMachine) {
-        String wayOut = "stop it, run `balsa data discard`, start it, and run `balsa member restore " + id + "`";
+        String wayOut = settings.restoresLost
+                ? "restart it with an empty data directory"
+                : "stop it, run `balsa data discard`, start it, and run `balsa member restore " + id + "`";
         return new LocalReplica(
                 new LocalReplica.Settings(
                         id,

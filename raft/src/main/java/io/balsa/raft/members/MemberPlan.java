@@ -1,0 +1,237 @@
+package io.balsa.raft.members;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.NodeStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Derives from what a leader knows at one moment which membership changes are due, and what holds up the others. Pure.
+ *
+ * <p>Adding a node takes the lists of a majority of the voters, and removing it takes those of a majority of the other voters. These overlap, so
+ * the same lists never do both. A voter whose list is unknown counts for neither.
+ */
+final class MemberPlan {
+    /** A member that is silent for less may only have been restarted. */
+    static final long SILENCE_MILLIS = 10_000;
+
+    /**
+     * The next step towards a goal.
+     *
+     * @param goal such as "add n4"
+     * @param reason why the goal is not reached yet
+     * @param change empty while the leader can do nothing
+     * @param mustSettle whether the change is made only after it has been due for a while
+     */
+    record Step(String goal, String reason, Optional<MembershipChange> change, boolean mustSettle) {}
+
+    private final NodeStatus leader;
+    private final Configuration members;
+    private final Map<NodeId, Announcement> lists;
+    private final Map<NodeId, String> joining;
+    private final MemberPolicy policy;
+
+    /**
+     * @param lists of the running nodes that follow theirs, including the leader
+     * @param joining the addresses of the running nodes that began without data, and are neither voters nor removed
+     */
+    MemberPlan(NodeStatus leader, Map<NodeId, Announcement> lists, Map<NodeId, String> joining, MemberPolicy policy) {
+        this.leader = leader;
+        this.members = leader.configuration();
+        this.lists = lists;
+        this.joining = joining;
+        this.policy = policy;
+    }
+
+    /** All steps, the most urgent first. */
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
+        for (NodeId voter : members.voters()) {
+            List<NodeId> successors = named(voter.name(), joining.keySet());
+            if (!successors.isEmpty()) {
+                steps.add(restore(voter, successors));
+            }
+        }
+        for (String name : listedBy(members.voters())) {
+            if (named(name, members.voters()).isEmpty()) {
+                steps.add(add(name));
+            }
+        }
+        // Those that are down go first, and the leader last.
+        members.members().stream()
+                .sorted(Comparator.comparing(this::isHealthy).thenComparing(id -> id.equals(leader.id())))
+                .forEach(member -> remove(member).ifPresent(steps::add));
+        return steps;
+    }
+
+    private Step restore(NodeId lost, List<NodeId> successors) {
+        String goal = "let " + lost + " rejoin";
+        NodeId successor = successors.get(0);
+        if (!policy.restoresLost) {
+            return blocked(
+                    goal,
+                    "it has lost its data: set " + policy.names.restore + ", or use " + policy.restore(successor));
+        }
+        if (!isSilent(lost)) {
+            return blocked(goal, "its former instance must be silent for " + SILENCE_MILLIS / 1_000 + " s");
+        }
+        return successors.size() == 1 && members.isLearner(successor)
+                ? due(goal, "it is catching up", new MembershipChange.Replace(lost, successor))
+                : admit(goal, successors);
+    }
+
+    private Step add(String name) {
+        String goal = "add " + name;
+        List<NodeId> others = notListing(name, members.voters());
+        if (!isMajority(members.voters().size() - others.size(), members.voters())) {
+            return blocked(goal, "a majority of the voters must list it: " + describe(others, "it is not in"));
+        }
+        List<NodeId> learners = named(name, members.learners());
+        List<NodeId> candidates = named(name, joining.keySet());
+        if (!learners.containsAll(candidates) && learners.stream().allMatch(this::isSilent)) {
+            return admit(goal, candidates);
+        }
+        if (learners.isEmpty()) {
+            return blocked(goal, whyAbsent(name));
+        }
+        String reason = "it must catch up and stay healthy";
+        return isHealthy(learners.get(0))
+                ? new Step(goal, reason, Optional.of(new MembershipChange.Promote(learners.get(0))), true)
+                : blocked(goal, reason);
+    }
+
+    private Step admit(String goal, List<NodeId> candidates) {
+        if (candidates.size() > 1) {
+            return blocked(goal, "several nodes without data have that name: stop all but one");
+        }
+        NodeId id = candidates.get(0);
+        return named(id.name(), members.learners()).stream()
+                .findFirst()
+                .map(former -> due(goal, "it has lost its data as a learner", new MembershipChange.Remove(former)))
+                .orElseGet(() ->
+                        due(goal, "it becomes a learner first", new MembershipChange.AddLearner(id, joining.get(id))));
+    }
+
+    private String whyAbsent(String name) {
+        if (!named(name, members.removed()).isEmpty()) {
+            return "it was removed, and returns only with an empty data directory";
+        }
+        return named(name, lists.keySet()).isEmpty()
+                ? "it is down, can't reach the leader, or lacks " + policy.names.follow
+                : "it belongs to another cluster with the same ID, and joins only with an empty data directory";
+    }
+
+    private Optional<Step> remove(NodeId member) {
+        List<NodeId> others = select(members.voters(), voter -> !voter.equals(member));
+        List<NodeId> agreeing = select(notListing(member.name(), others), lists::containsKey);
+        // A running learner does no harm, and an operator may have added it.
+        if (agreeing.isEmpty() || (members.isLearner(member) && !isSilent(member))) {
+            return Optional.empty();
+        }
+        String goal = "remove " + member;
+        return Optional.of(objectionToRemoval(member, others, agreeing)
+                .map(reason -> blocked(goal, reason))
+                .orElseGet(() -> new Step(
+                        goal,
+                        "the lists must stay as they are",
+                        Optional.of(new MembershipChange.Remove(member)),
+                        true)));
+    }
+
+    private Optional<String> objectionToRemoval(NodeId member, List<NodeId> others, List<NodeId> agreeing) {
+        // Voters that leave too are never restarted with the new list, so only those that stay must all agree.
+        SortedSet<String> staying = listedBy(agreeing);
+        staying.removeIf(name -> isMajority(notListing(name, agreeing).size(), agreeing));
+        List<NodeId> awaited = select(others, voter -> !agreeing.contains(voter) && staying.contains(voter.name()));
+        if (!awaited.isEmpty()) {
+            return Optional.of(describe(awaited, "it is still in"));
+        }
+        if (!isMajority(agreeing.size(), others)) {
+            return Optional.of("a majority of the other voters must agree: take fewer nodes off the list at a time");
+        }
+        if (isSilent(member)) {
+            return Optional.empty();
+        }
+        if (members.voters().size() <= staying.size()) {
+            return Optional.of("its replacement must vote first");
+        }
+        return isMajority(select(others, this::isHealthy).size(), others)
+                ? Optional.empty()
+                : Optional.of("the other voters have no healthy majority");
+    }
+
+    /** Why some voters do not count for a change. */
+    private String describe(List<NodeId> voters, String relation) {
+        List<String> reasons = new ArrayList<>();
+        List<NodeId> known = select(voters, lists::containsKey);
+        List<NodeId> unknown = select(voters, voter -> !lists.containsKey(voter));
+        if (!known.isEmpty()) {
+            reasons.add(relation + " " + policy.names.list + " of " + text(known));
+        }
+        if (!unknown.isEmpty()) {
+            reasons.add(text(unknown) + " must run with " + policy.names.follow);
+        }
+        return String.join(", and ", reasons);
+    }
+
+    private List<NodeId> notListing(String name, List<NodeId> voters) {
+        return select(
+                voters,
+                voter -> !lists.containsKey(voter) || !lists.get(voter).names().contains(name));
+    }
+
+    private SortedSet<String> listedBy(List<NodeId> voters) {
+        return voters.stream()
+                .filter(lists::containsKey)
+                .flatMap(voter -> lists.get(voter).names().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean isSilent(NodeId member) {
+        return hasProgress(member, progress -> progress.silentMillis() >= SILENCE_MILLIS);
+    }
+
+    private boolean isHealthy(NodeId member) {
+        return member.equals(leader.id()) || hasProgress(member, MemberProgress::caughtUp);
+    }
+
+    private boolean hasProgress(NodeId member, Predicate<MemberProgress> condition) {
+        return leader.progress().stream()
+                .anyMatch(progress -> progress.id().equals(member) && condition.test(progress));
+    }
+
+    private static boolean isMajority(int count, List<NodeId> voters) {
+        return count > voters.size() / 2;
+    }
+
+    private static List<NodeId> named(String name, Collection<NodeId> ids) {
+        return select(ids, id -> id.name().equals(name));
+    }
+
+    private static List<NodeId> select(Collection<NodeId> ids, Predicate<NodeId> condition) {
+        return ids.stream().filter(condition).toList();
+    }
+
+    private static String text(List<NodeId> ids) {
+        return ids.stream().map(NodeId::name).collect(Collectors.joining(", "));
+    }
+
+    private static Step blocked(String goal, String reason) {
+        return new Step(goal, reason, Optional.empty(), false);
+    }
+
+    private static Step due(String goal, String reason, MembershipChange change) {
+        return new Step(goal, reason, Optional.of(change), false);
+    }
+}

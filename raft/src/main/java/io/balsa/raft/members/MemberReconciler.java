@@ -1,0 +1,165 @@
+package io.balsa.raft.members;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.MemberPlan.Step;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.Transport;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Lets members rejoin that have lost their data, and makes the membership follow the nodes' lists. Each node announces its list, and the leader
+ * carries out the {@link MemberPlan}, one change at a time. It sends the requests of an operator, so it can't break safety, and it stores nothing.
+ *
+ * <p>One thread calls {@link #tick}, and any may call {@link #received}.
+ */
+public final class MemberReconciler {
+    /** How often {@link #tick} is called. */
+    public static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** For how long a promotion or a removal must have been due. The list of a node that has stopped expires before. */
+    static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final Log LOG = Log.of(MemberReconciler.class);
+
+    private record Received(Announcement announcement, long nanos) {}
+
+    private record Request(Step step, CompletableFuture<ClientResponse> response) {}
+
+    private final MemberPolicy policy;
+    private final List<String> listed;
+    private final RaftService node;
+    private final Transport transport;
+    private final Clock clock;
+    private final Map<NodeId, Received> announcements = new ConcurrentHashMap<>();
+    private final Map<Step, Long> plannedNanos = new HashMap<>();
+    private final Map<Step, String> rejections = new HashMap<>();
+    private Optional<Request> inFlight = Optional.empty();
+    private List<String> pending = List.of();
+    private int failures;
+
+    /** A reconciler for a node that was started with the {@code listed} members. */
+    public MemberReconciler(
+            MemberPolicy policy, Collection<NodeId> listed, RaftService node, Transport transport, Clock clock) {
+        this.policy = policy;
+        this.listed = listed.stream().map(NodeId::name).toList();
+        this.node = node;
+        this.transport = transport;
+        this.clock = clock;
+    }
+
+    /** Takes what a peer has broadcast. Never blocks. */
+    public void received(NodeId from, byte[] bytes) {
+        if (policy.followsList()) {
+            Announcement.decode(bytes).ifPresent(list -> announcements.put(from, new Received(list, clock.nanoTime())));
+        }
+    }
+
+    /**
+     * Announces this node's list, and requests the next change if one is due.
+     *
+     * @param broadcast sends a message to all connected peers
+     */
+    public void tick(NodeStatus status, Consumer<byte[]> broadcast) {
+        long now = clock.nanoTime();
+        announcements.values().removeIf(received -> now - received.nanos() > EXPIRY_NANOS);
+        boolean isExcluded = status.exclusion()
+                .filter(why -> why.reason() != Exclusion.Reason.WAITING)
+                .isPresent();
+        if (policy.followsList() && !isExcluded) {
+            Announcement own = new Announcement(listed, status.configuration().isEmpty() && status.lastIndex() == 0);
+            announcements.put(status.id(), new Received(own, now));
+            broadcast.accept(own.encode());
+        }
+        inFlight.filter(request -> request.response().isDone()).ifPresent(this::complete);
+        List<Step> steps = status.role() == Role.LEADER ? plan(status) : List.of();
+        plannedNanos.keySet().retainAll(steps);
+        rejections.keySet().retainAll(steps);
+        steps.forEach(step -> plannedNanos.putIfAbsent(step, now));
+        report(steps);
+        List<Step> due = steps.stream()
+                .filter(step -> step.change().isPresent())
+                .filter(step -> !step.mustSettle() || now - plannedNanos.get(step) >= SETTLE_NANOS)
+                .toList();
+        if (inFlight.isEmpty() && !due.isEmpty() && !status.configuration().isJoint()) {
+            // A change that keeps failing must not hold up the others.
+            Step next = due.get(Math.floorMod(failures, due.size()));
+            inFlight = Optional.of(new Request(
+                    next,
+                    node.submit(new ClientRequest.ChangeMembership(next.change().orElseThrow()))));
+        }
+    }
+
+    private List<Step> plan(NodeStatus leader) {
+        Map<NodeId, Announcement> lists = new TreeMap<>();
+        Map<NodeId, String> joining = new TreeMap<>(transport.onNewDisks());
+        Configuration members = leader.configuration();
+        // Such an ID says only that the node once began without data, perhaps in another cluster.
+        joining.keySet().removeIf(id -> members.voters().stream()
+                .noneMatch(voter -> voter.name().equals(id.name())));
+        announcements.forEach((id, received) -> {
+            lists.put(id, received.announcement());
+            if (received.announcement().isJoining()) {
+                joining.putIfAbsent(id, transport.addressOf(id).orElse(""));
+            }
+        });
+        joining.keySet().removeIf(id -> members.isVoter(id) || members.removed().contains(id));
+        return new MemberPlan(leader, lists, joining, policy).steps();
+    }
+
+    private void complete(Request request) {
+        inFlight = Optional.empty();
+        ClientResponse response = request.response().join();
+        failures = response instanceof ClientResponse.Done ? 0 : failures + 1;
+        if (response instanceof ClientResponse.Done) {
+            log(request.step().change().orElseThrow());
+        } else if (response instanceof ClientResponse.Refused refused && !refused.tryAgain()) {
+            rejections.put(request.step(), refused.reason());
+        } else {
+            LOG.debug("{}: {}", request.step(), response);
+        }
+    }
+
+    private static void log(MembershipChange done) {
+        if (done instanceof MembershipChange.AddLearner add && add.id().isOnNewDisk()) {
+            LOG.warn("node {} has lost its data, and is let back in: it now gets all data", add.id());
+        } else if (done instanceof MembershipChange.AddLearner add) {
+            LOG.info("node {} was added as a learner, since a majority of the voters list it", add.id());
+        } else if (done instanceof MembershipChange.Replace replace) {
+            LOG.info("node {} has all data again, and votes", replace.learner());
+        } else if (done instanceof MembershipChange.Promote promote) {
+            LOG.info("node {} has caught up, and votes", promote.id());
+        } else if (done instanceof MembershipChange.Remove remove) {
+            LOG.info("node {} was removed", remove.id().value());
+        }
+    }
+
+    private void report(List<Step> steps) {
+        List<String> current = steps.stream()
+                .map(step -> step.goal() + " (" + rejections.getOrDefault(step, step.reason()) + ")")
+                .toList();
+        current.stream()
+                .filter(line -> !pending.contains(line))
+                .forEach(line -> LOG.info("pending membership change: {}", line));
+        pending = current;
+        policy.setPending(current.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", current)));
+    }
+}

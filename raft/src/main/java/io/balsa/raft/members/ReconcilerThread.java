@@ -1,0 +1,72 @@
+package io.balsa.raft.members;
+
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.NodeStatus;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Runs a {@link MemberReconciler} in real time, over the connections between the members. Thread-safe. */
+public final class ReconcilerThread implements MemberMessages.Receiver, AutoCloseable {
+    private static final Log LOG = Log.of(ReconcilerThread.class);
+    private static final String TOPIC = "member-list";
+
+    private final MemberReconciler reconciler;
+    private final MemberMessages messages;
+    private final ScheduledExecutorService thread;
+    private final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
+
+    private ReconcilerThread(MemberReconciler reconciler, MemberMessages messages) {
+        this.reconciler = reconciler;
+        this.messages = messages;
+        this.thread =
+                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-members-" + messages.self()));
+    }
+
+    /** Runs the reconciler of the node with this status, until the result is closed. */
+    public static ReconcilerThread start(
+            MemberReconciler reconciler, Supplier<NodeStatus> status, MemberMessages messages) {
+        ReconcilerThread started = new ReconcilerThread(reconciler, messages);
+        messages.receive(TOPIC, started);
+        Future<?> unused = started.thread.scheduleWithFixedDelay(
+                () -> started.tick(status), 0, MemberReconciler.PERIOD_NANOS, TimeUnit.NANOSECONDS);
+        return started;
+    }
+
+    private void tick(Supplier<NodeStatus> status) {
+        try {
+            reconciler.tick(status.get(), bytes -> peers.forEach(peer -> messages.send(TOPIC, peer, bytes)));
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            // The executor would cancel all later ticks.
+            LOG.warn("node {} could not check its membership", messages.self(), failure);
+        }
+    }
+
+    @Override
+    public void received(NodeId from, byte[] bytes) {
+        reconciler.received(from, bytes);
+    }
+
+    @Override
+    public void connected(NodeId to) {
+        peers.add(to);
+    }
+
+    @Override
+    public void disconnected(NodeId to) {
+        peers.remove(to);
+    }
+
+    @Override
+    public void close() {
+        messages.end(TOPIC);
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,228 @@
+package io.balsa.raft.members;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.memory.LocalNetwork;
+import io.balsa.raft.memory.LocalTransport;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ForwardingTransport;
+import io.balsa.raft.port.MemberCommands;
+import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the leader n1 changes by itself. A digit stands for a node, and the letters a and b for n3 on new disks. */
+@Tag("case-38")
+class MemberReconcilerTest {
+    private static final int SETTLE_TICKS = (int) (MemberReconciler.SETTLE_NANOS / MemberReconciler.PERIOD_NANOS);
+
+    private final List<MembershipChange> requested = new ArrayList<>();
+    private final Map<NodeId, String> onNewDisks = new TreeMap<>();
+    private MemberPolicy policy = new MemberPolicy(true, false, SettingNames.SPRING, MemberCommands.TOOL);
+    private CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+    private Role role = Role.LEADER;
+    private String silent = "";
+    private String sick = "";
+    private long nanos;
+    private MemberReconciler reconciler;
+
+    private static NodeId id(int symbol) {
+        return NodeId.of((Character.isDigit(symbol) ? "n" : "n3.disk-0000000") + (char) symbol);
+    }
+
+    private static List<NodeId> ids(String symbols) {
+        return symbols == null
+                ? List.of()
+                : symbols.chars().mapToObj(MemberReconcilerTest::id).toList();
+    }
+
+    private void start(String list) {
+        Transport transport = new ForwardingTransport(new LocalTransport(new LocalNetwork(), id('1'))) {
+            @Override
+            public Map<NodeId, String> onNewDisks() {
+                return onNewDisks;
+            }
+        };
+        RaftService node = request -> {
+            requested.add(((ClientRequest.ChangeMembership) request).change());
+            return response;
+        };
+        reconciler = new MemberReconciler(policy, ids(list), node, transport, () -> nanos);
+    }
+
+    /**
+     * Lets time pass.
+     *
+     * @param members voters/learners/removed
+     * @param lists of the other nodes: node=list, or node+list for one that waits to join
+     */
+    private void tick(int ticks, String members, String lists) {
+        String[] kinds = (members + "//").split("/", -1);
+        Configuration group = new Configuration(ids(kinds[0]), List.of(), ids(kinds[1]), ids(kinds[2]), Map.of());
+        List<MemberProgress> progress = new ArrayList<>();
+        for (NodeId id : group.members()) {
+            boolean isSilent = ids(silent).contains(id);
+            boolean isHealthy = !isSilent && !ids(sick).contains(id);
+            progress.add(new MemberProgress(
+                    id,
+                    group.isVoter(id),
+                    0,
+                    isHealthy,
+                    "PROBE",
+                    MemberPlan.SILENCE_MILLIS - (isSilent ? 0 : 1),
+                    0,
+                    false));
+        }
+        NodeStatus status = new NodeStatus(
+                "test", id('1'), role, 1, Optional.empty(), group, 0, 0, 0, 1, 0, progress, Optional.empty());
+        for (int i = 0; i < ticks; i++) {
+            for (String list : lists == null ? new String[0] : lists.split(" ", -1)) {
+                List<String> names =
+                        ids(list.substring(2)).stream().map(NodeId::name).toList();
+                reconciler.received(id(list.charAt(0)), new Announcement(names, list.charAt(1) == '+').encode());
+            }
+            reconciler.tick(status, bytes -> {});
+            nanos += MemberReconciler.PERIOD_NANOS;
+        }
+    }
+
+    private void assertOutcome(String change, String pending) {
+        assertThat(requested)
+                .hasSize(change == null ? 0 : 1)
+                .allMatch(only -> only.toString().replaceAll("\\[\\w+=", " ").startsWith(change));
+        assertThat(policy.pending().orElse("nothing")).contains(pending);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # members | own list | other lists | silent | sick | change | pending
+            123    | 123  | 2=123                         | 3 |   |               | nothing
+            123    | 123  | 2=123 3=123 4+1234            |   |   |               | nothing
+            1      | 123  | 2+123                         |   |   | AddLearner n2 | add n3 (it is down
+            123    | 1234 | 2=123 4+1234                  |   |   |               | not in balsa.nodes of n2, and n3 must run with balsa.follow-node-list
+            123    | 123  | 2=1234 3=1234 4+1234          |   |   | AddLearner n4 | add n4
+            123    | 1234 | 2=1234 4=1234                 |   |   |               | another cluster
+            12//3  | 123  | 2=123 3=123                   |   |   |               | it was removed
+            12//3  | 123  | 2=123 a+123                   |   |   | AddLearner n3 | add n3
+            12/3   | 123  | 2=123 a+123                   | 3 |   | Remove n3     | lost its data as a learner
+            123/4  | 1234 | 2=1234                        |   |   | Promote n4    | add n4
+            123/4  | 1234 | 2=1234                        |   | 4 |               | stay healthy
+            123/4  | 123  | 2=123 3=123                   |   |   |               | nothing
+            123/4  | 123  | 2=123 3=123                   | 4 |   | Remove n4     | remove n4
+            12345  | 123  | 2=123 3=123 4=12345           | 5 |   | Remove n5     | remove n4
+            12345  | 1234 | 2=1234 3=1234 4=12345         | 5 |   |               | still in balsa.nodes of n4
+            12345  | 123  | 2=123 4=12345 5=12345         | 3 |   |               | n3 must run with
+            12345  | 123  | 2=123 3=123 4=12346 5=12357   |   |   | Remove n4     | remove n5
+            1234   | 123  | 2=123 3=123                   |   | 23|               | no healthy majority
+            1234   | 1234 | 2=234 3=234 4=234             |   |   | Remove n1     | remove n1
+            123    | 1    | 2=123 3=123                   |   |   |               | fewer nodes off the list at a time
+            12     | 1    | 2=12                          |   |   | Remove n2     | remove n2
+            123    | 124  | 2=124 3=123                   |   |   |               | its replacement must vote first
+            123    | 124  | 2=124                         | 3 |   | Remove n3     | add n4
+            123    | 123  | 2=123 a+123                   | 3 |   |               | set balsa.restore-lost-nodes, or use balsa member restore n3
+            """)
+    void theMembershipFollowsTheLists(
+            String members,
+            String own,
+            String lists,
+            String silentOnes,
+            String sickOnes,
+            String change,
+            String pending) {
+        silent = silentOnes;
+        sick = sickOnes;
+        start(own);
+        tick(3 * SETTLE_TICKS, members, lists);
+        assertOutcome(change, pending);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # members | on new disks | silent | change | pending
+            123    | a  | 3 | AddLearner n3 | let n3 rejoin
+            123/a  | a  | 3 | Replace n3    | catching up
+            12a//3 | a  |   |               | nothing
+            123/a  | b  | 3 | Remove n3     | lost its data as a learner
+            123//a | b  | 3 | AddLearner n3 | let n3 rejoin
+            123    | a  |   |               | must be silent for 10 s
+            123    | ab | 3 |               | stop all but one
+            12//3  | a  |   |               | nothing
+            """)
+    void aLostMemberRejoinsAndListsAreIgnored(
+            String members, String waiting, String silentOnes, String change, String pending) {
+        policy = new MemberPolicy(false, true, SettingNames.JAVA, MemberCommands.TOOL);
+        ids(waiting).forEach(id -> onNewDisks.put(id, "host:1"));
+        silent = silentOnes;
+        start("124");
+        tick(3 * SETTLE_TICKS, members, "2=124 4+124");
+        assertOutcome(change, pending);
+    }
+
+    @Test
+    void aLearnerMustStayHealthy() {
+        start("12");
+        for (String sickOnes : List.of("", "2", "")) {
+            sick = sickOnes;
+            tick(SETTLE_TICKS, "1/2", null);
+        }
+        assertThat(requested).isEmpty();
+        tick(1, "1/2", null);
+        assertThat(requested).containsExactly(new MembershipChange.Promote(id('2')));
+    }
+
+    @Test
+    void theListOfANodeThatHasStoppedExpiresBeforeItRemovesAVoter() {
+        start("12");
+        tick(1, "123", "2=12");
+        tick(3 * SETTLE_TICKS, "123", null);
+        assertOutcome(null, "n2 must run with");
+    }
+
+    @Test
+    void aFollowerChangesAndReportsNothing() {
+        role = Role.FOLLOWER;
+        start("12");
+        tick(3 * SETTLE_TICKS, "123", "2=12");
+        assertOutcome(null, "nothing");
+    }
+
+    @Test
+    void aRejectedChangeIsReportedAndHoldsUpNoOther() {
+        response = CompletableFuture.completedFuture(new ClientResponse.Refused(false, "the address is taken"));
+        start("123");
+        tick(2, "1", "2+123 3+123");
+        assertThat(requested)
+                .containsExactly(
+                        new MembershipChange.AddLearner(id('2'), ""), new MembershipChange.AddLearner(id('3'), ""));
+        assertThat(policy.pending().orElseThrow()).startsWith("add n2 (the address is taken)");
+    }
+
+    @Test
+    void aMalformedListIsNotTakenForAnEmptyOne() {
+        assertThat(List.of("", "\nfalse", "n1", "n1 n?\nfalse"))
+                .allMatch(text -> Announcement.decode(text.getBytes(UTF_8)).isEmpty());
+    }
+}

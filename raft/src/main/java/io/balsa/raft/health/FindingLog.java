@@ -27,8 +27,9 @@ public final class FindingLog {
     public void update(List<Health.Finding> findings, long elapsedNanos) {
         nowNanos += elapsedNanos;
         for (Health.Finding finding : findings) {
-            if (Part.OUTPUT.isNamedBy(finding)) {
+            if (Part.OUTPUT.isNamedBy(finding) || Part.MEMBERSHIP.isNamedBy(finding)) {
                 // The lines of many groups would displace others. The output reports its losses when it is back.
+                // Pending membership changes are logged where they are planned.
                 continue;
             }
             Logged before = byPart.get(finding.part());

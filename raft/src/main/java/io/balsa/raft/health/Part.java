@@ -15,7 +15,8 @@ public enum Part {
     VALIDATOR("validating a command"),
     LISTENER("calling a listener"),
     OUTPUT("writing its log output"),
-    DIGEST("computing a digest");
+    DIGEST("computing a digest"),
+    MEMBERSHIP("changing the membership");
 
     private final String activity;
 

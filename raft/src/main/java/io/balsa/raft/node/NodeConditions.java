@@ -5,12 +5,13 @@ import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.Health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What verifications and checkpoints have found out about a node's data, and whether its log output works. Thread-safe. */
+/** What verifications and checkpoints have found out about a node's data, whether its log output works, and its pending membership changes. Thread-safe. */
 final class NodeConditions implements Vitals.Conditions {
     private final NodeDescription node;
 
@@ -41,6 +42,11 @@ final class NodeConditions implements Vitals.Conditions {
                     false,
                     "can't write its log output, and has dropped " + Log.droppedLines()
                             + " lines: check the appender, or the process that reads the output"));
+        }
+        if (node.memberCommands instanceof MemberPolicy policy) {
+            policy.pending()
+                    .ifPresent(changes -> found.add(
+                            Part.MEMBERSHIP.finding(node.id, false, "has pending membership changes: " + changes)));
         }
         return found;
     }

@@ -24,7 +24,7 @@ public record Health(Duration logLag, Duration stateLag, List<Finding> findings)
      * Something that is wrong with one member.
      *
      * @param part {@code log}, {@code apply}, {@code read}, {@code snapshot}, {@code checkpoint}, {@code restore}, {@code validator}, {@code listener},
-     *     {@code output} or {@code digest}; later versions may add others
+     *     {@code output}, {@code digest} or {@code membership}; later versions may add others
      * @param isProblem whether the member can't stand in for another one; otherwise this is a warning
      * @param detail names the member, the cause and the way out, for people
      */

@@ -2,11 +2,14 @@ package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** An application whose node has lost its directory rejoins without an operator, if its platform restarts it. */
+/** An application whose node has lost its directory rejoins without an operator. */
 @Tag("slow")
 class LostDataTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -53,7 +56,7 @@ class LostDataTest {
     }
 
     @Test
-    void theLivenessProbeAsksForARestartAndTheLeaderLetsTheNodeRejoin() {
+    void withoutTheSettingTheProbeAsksForARestartAndWithItOneStartIsEnough() {
         application(1).run(first -> application(2).run(second -> {
             application(3).run(third -> {
                 awaitReady(first);
@@ -62,12 +65,33 @@ class LostDataTest {
             });
             Files.move(directory.resolve("n3"), directory.resolve("corrupt"));
 
-            application(3).run(empty -> Awaitility.await().atMost(PATIENCE).until(() -> liveness(empty)
-                    .equals(Status.DOWN)));
+            application(3).withPropertyValues("balsa.restore-lost-nodes=false").run(empty -> Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> liveness(empty).equals(Status.DOWN)));
+            Files.move(directory.resolve("n3"), directory.resolve("rejected"));
             application(3).run(restarted -> {
                 assertThat(liveness(restarted)).isEqualTo(Status.UP);
                 awaitReady(restarted);
             });
+        }));
+    }
+
+    @Test
+    void pendingChangesNameTheProperties() {
+        application(2).run(second -> application(3).run(third -> {
+            application(1).run(LostDataTest::awaitReady);
+            application(1)
+                    .withPropertyValues("balsa.follow-node-list=true", "balsa.nodes.n4=127.0.0.1:" + LocalPorts.free())
+                    .run(first -> Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+                        CoordinationNode node = first.getBean(CoordinationNode.class);
+                        for (ApplicationContext other : List.of(second, third)) {
+                            other.getBean(CoordinationNode.class)
+                                    .transferLeadership(Optional.of(node.id()))
+                                    .join();
+                        }
+                        assertThat(node.health().findings()).anyMatch(finding -> finding.detail()
+                                .contains("n2, n3 must run with balsa.follow-node-list"));
+                    }));
         }));
     }
 }

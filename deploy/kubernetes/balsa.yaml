@@ -41,6 +41,8 @@ data:
   balsa.yaml: |
     cluster:
       id: main
+      follow_node_list: true
+      restore_lost_nodes: true
     node:
       id: NODE
       data_directory: /var/lib/balsa/data
@@ -78,7 +80,7 @@ metadata:
   labels: {app: balsa}
 spec:
   serviceName: balsa
-  # More nodes join by `balsa member add`, not by this number.
+  # Change it together with `nodes` in the ConfigMap: see "Scale and upgrade" in docs/kubernetes.md.
   replicas: 3
   # A new cluster begins when all its nodes have met, so none may wait for another.
   podManagementPolicy: Parallel

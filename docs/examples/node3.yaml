@@ -1,6 +1,7 @@
 # Node n3 of three on one machine: see "Run a cluster" in README.md.
 cluster:
   id: example
+  follow_node_list: true
 
 node:
   id: n3

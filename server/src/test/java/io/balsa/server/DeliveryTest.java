@@ -86,6 +86,7 @@ class DeliveryTest {
             Path file = Files.writeString(directory.resolve("balsa.yaml"), template.replace("NODE", "balsa-" + i));
             ServerConfig config = ServerConfig.read(file);
             assertThat(config.nodes()).hasSize(replicas);
+            assertThat(config.followNodeList() && config.restoreLostNodes()).isTrue();
             assertThat(config.self().endpoint()).hasToString("balsa-" + i + ".balsa:7101");
             assertThat(config.clientPort()).isEqualTo(7201);
             assertThat(config.tls().isPresent()).isEqualTo(isEncrypted);

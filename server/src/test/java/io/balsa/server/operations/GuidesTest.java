@@ -15,8 +15,7 @@ class GuidesTest {
             "needs Docker and Kubernetes; DeliveryTest checks the commands and the files";
     private static final Map<String, String> NOT_TYPED = Map.of(
             "kubernetes.md: Deploy on Kubernetes", NEEDS_KUBERNETES,
-            "kubernetes.md: Enable TLS on Kubernetes", NEEDS_KUBERNETES,
-            "kubernetes.md: Replace a lost volume", NEEDS_KUBERNETES);
+            "kubernetes.md: Enable TLS on Kubernetes", NEEDS_KUBERNETES);
 
     @Test
     void eachSectionWithCommandsIsTyped() {

@@ -45,6 +45,7 @@ final class Prices implements ReplicatedState {
                 .member("n1", "10.0.0.1:7101")
                 .member("n2", "10.0.0.2:7101")
                 .member("n3", "10.0.0.3:7101")
+                .followMemberList()
                 .dataDirectory(Path.of("data", args[0]))
                 .state(Prices::new)
                 .start()) {

@@ -33,6 +33,7 @@ final class EmbeddingExample {
                         .member("n1", "app-1:7101")
                         .member("n2", "app-2:7101")
                         .member("n3", "app-3:7101")
+                        .followMemberList()
                         .dataDirectory(Path.of("data"))
                         .start();
                 Session session = node.openSession()) { // the first start waits for all three nodes

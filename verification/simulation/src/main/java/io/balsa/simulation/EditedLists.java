@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 
 /**
  * The lists of nodes with which servers start. An operator edits them after the group was founded: a list gets shorter or longer, or a node in it
@@ -15,9 +16,21 @@ final class EditedLists {
     private static final int PERCENT = 40;
     private static final NodeId UNKNOWN = NodeId.of("n99");
 
+    /** A scenario in which the membership does follow the lists. */
+    interface Followed {
+        Configuration listFor(SimulatedNode node);
+
+        /** Called when a process starts. Returns the receiver of its peers' broadcasts. */
+        BiConsumer<NodeId, byte[]> started(SimulatedNode node, SimulatedTransport transport);
+
+        /** The port of a server that is starting or stopping, behind which no node runs. */
+        Optional<SimulatedTransport> barePortOf(SimulatedNode node);
+    }
+
     private final Cluster cluster;
     private final SplittableRandom random;
     private Optional<Configuration> rolledOut = Optional.empty();
+    private Optional<Followed> followed = Optional.empty();
 
     EditedLists(Cluster cluster) {
         this.cluster = cluster;
@@ -29,12 +42,23 @@ final class EditedLists {
         rolledOut = Optional.of(list);
     }
 
+    void follow(Followed scenario) {
+        followed = Optional.of(scenario);
+    }
+
+    Optional<Followed> followed() {
+        return followed;
+    }
+
     /**
      * The list for the next start of a server.
      *
      * @param joins whether the server has joined the group, and needs no list
      */
     Configuration listFor(SimulatedNode node, boolean joins) {
+        if (followed.isPresent()) {
+            return followed.get().listFor(node);
+        }
         if (rolledOut.isPresent()) {
             return rolledOut.get();
         }

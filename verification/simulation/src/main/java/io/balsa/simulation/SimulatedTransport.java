@@ -18,7 +18,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The connections of one process to its peers. As in the real transport, two processes first identify themselves, and
@@ -40,6 +43,7 @@ final class SimulatedTransport implements Transport, Identification {
     private Configuration members = Configuration.EMPTY;
     private Stage stage = Stage.MEMBER;
     private Receiver receiver;
+    private BiConsumer<NodeId, byte[]> broadcasts = (from, bytes) -> {};
     private boolean isAdded;
     private boolean closed;
 
@@ -58,6 +62,7 @@ final class SimulatedTransport implements Transport, Identification {
     @Override
     public void start(Receiver started) {
         receiver = started;
+        cluster.lists().followed().ifPresent(lists -> broadcasts = lists.started(self, this));
         cluster.nodes().forEach(this::greet);
     }
 
@@ -70,11 +75,19 @@ final class SimulatedTransport implements Transport, Identification {
     private void greet(SimulatedNode peer) {
         boolean connected =
                 links.containsKey(peer.id()) && !links.get(peer.id()).hasEnded();
-        if (peer == self || hasEnded() || peer.isDown() || connected || !greeting.add(peer.id())) {
+        Optional<SimulatedTransport> bare = cluster.lists().followed().flatMap(lists -> lists.barePortOf(peer));
+        if (peer == self
+                || hasEnded()
+                || receiver == null
+                || (peer.isDown() && bare.isEmpty())
+                || connected
+                || !greeting.add(peer.id())) {
             return;
         }
+        Consumer<SimulatedTransport> hello = there -> there.greetedBy(this);
         cluster.network()
-                .sendRequest(self.index(), peer.index(), () -> peer.onTransport(there -> there.greetedBy(this)));
+                .sendRequest(
+                        self.index(), peer.index(), () -> bare.ifPresentOrElse(hello, () -> peer.onTransport(hello)));
         cluster.world().after(NEXT_ATTEMPT_NANOS, () -> {
             greeting.remove(peer.id());
             greet(peer);
@@ -82,10 +95,11 @@ final class SimulatedTransport implements Transport, Identification {
     }
 
     private void greetedBy(SimulatedTransport caller) {
-        if (hasEnded() || receiver == null || caller.hasEnded()) {
+        if (hasEnded() || caller.hasEnded()) {
             return;
         }
-        BootstrapVerdict bootstrap = judgeBootstrap(caller);
+        BootstrapVerdict bootstrap =
+                judgeBootstrap(caller).orJoin(cluster.lists().followed().isPresent());
         boolean hasAdded = bootstrap == BootstrapVerdict.ADDED;
         if (bootstrap != BootstrapVerdict.CONSENT && !hasAdded) {
             return;
@@ -226,6 +240,29 @@ final class SimulatedTransport implements Transport, Identification {
 
     @Override
     public boolean sendReport(NodeId to, byte[] report) {
+        return sendBeside(to, there -> there.receiver.onReport(self.id(), report));
+    }
+
+    /** Sends a member message to all connected peers. */
+    void broadcast(byte[] bytes) {
+        for (SimulatedNode peer : cluster.nodes()) {
+            if (!sendBeside(peer.id(), there -> there.broadcasts.accept(self.id(), bytes))) {
+                greet(peer);
+            }
+        }
+    }
+
+    /** Other scenarios name such servers by their ids. */
+    @Override
+    public Map<NodeId, String> onNewDisks() {
+        return links.keySet().stream()
+                .filter(id -> cluster.lists().followed().isPresent()
+                        && id.isOnNewDisk()
+                        && !links.get(id).hasEnded())
+                .collect(Collectors.toMap(id -> id, id -> ""));
+    }
+
+    private boolean sendBeside(NodeId to, Consumer<SimulatedTransport> delivery) {
         SimulatedTransport there = links.get(to);
         if (hasEnded() || there == null || there.hasEnded()) {
             return false;
@@ -236,7 +273,7 @@ final class SimulatedTransport implements Transport, Identification {
                         there.self.index(),
                         () -> there.self.onTransport(running -> {
                             if (running == there && !running.closed) {
-                                running.receiver.onReport(self.id(), report);
+                                delivery.accept(running);
                             }
                         }));
         return true;

@@ -7,6 +7,7 @@ import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedRestores;
+import io.balsa.simulation.SimulatedRollouts;
 import io.balsa.simulation.SimulatedSickness;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
@@ -40,6 +41,7 @@ final class BugSearch {
             case MEMBER_LISTS -> SimulatedMemberLists.run(seed);
             case IDLE_GROUPS -> SimulatedIdleGroups.run(seed, true);
             case SICKNESS -> SimulatedSickness.run(seed);
+            case ROLLOUTS -> SimulatedRollouts.run(seed);
             case GROWTH -> SimulatedGrowth.run(seed);
             case GROUPS -> SimulatedGroups.run(seed);
         };

@@ -40,6 +40,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         GROUPS,
         GROWTH,
         RESTORES,
+        ROLLOUTS,
         IDLE_GROUPS,
         SICKNESS,
         MEMBER_LISTS
@@ -54,6 +55,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("restored rival ")) {
             return Scenario.RESTORES;
+        }
+        if (name.startsWith("rollout ")) {
+            return Scenario.ROLLOUTS;
         }
         if (name.startsWith("sick ")) {
             return Scenario.SICKNESS;

@@ -97,6 +97,24 @@ class MembershipRulesTest extends GroupFixture {
     }
 
     @Test
+    void aLeaderFindsItsReplacementAlthoughNeitherListsTheOther() throws Exception {
+        RaftGroup<Words> leaving = start(node(1, "123").followMemberList());
+        List<RaftGroup<Words>> staying = List.of(start(node(2, "123")), start(node(3, "123")));
+        for (RaftGroup<Words> old : staying) {
+            get(Words.propose(old, "tea=3"));
+        }
+        for (int number = 2; number <= 3; number++) {
+            staying.get(number - 2).close();
+            start(node(number, "234").followMemberList()).awaitReady(TIMEOUT);
+        }
+        await(() -> leaving.isLeader()
+                || get(leaving.transferLeadership(leaving.id()).handle((done, failure) -> leaving.isLeader())));
+        RaftGroup<Words> replacement = start(node(4, "234").followMemberList());
+        await(() -> replacement.status().configuration().removed().contains(leaving.id()));
+        assertThat(teaOf(replacement)).isEqualTo("3");
+    }
+
+    @Test
     void anEmptyStoreRejoinsInOneStartButOnlyOnceItsFormerInstanceHasStopped() throws Exception {
         TlsOptions tls = certificate();
         RaftGroup<WordStore> first = start(secured(1, tls));

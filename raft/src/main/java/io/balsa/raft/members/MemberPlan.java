@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -73,6 +74,28 @@ final class MemberPlan {
                 .sorted(Comparator.comparing(this::isHealthy).thenComparing(id -> id.equals(leader.id())))
                 .forEach(member -> remove(member).ifPresent(steps::add));
         return steps;
+    }
+
+    /** The addresses of the nodes to add that this leader neither lists nor hears. Its own replacement does not list it either. */
+    Map<NodeId, String> strangers() {
+        Map<NodeId, String> found = new TreeMap<>();
+        for (NodeId voter : select(members.voters(), lists::containsKey)) {
+            Announcement list = lists.get(voter);
+            for (int i = 0; i < list.names().size(); i++) {
+                if (isStranger(list.names().get(i)) && !list.addresses().get(i).isEmpty()) {
+                    found.put(NodeId.of(list.names().get(i)), list.addresses().get(i));
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean isStranger(String name) {
+        List<NodeId> others = notListing(name, members.voters());
+        return others.contains(leader.id())
+                && isMajority(members.voters().size() - others.size(), members.voters())
+                && named(name, members.members()).isEmpty()
+                && named(name, lists.keySet()).isEmpty();
     }
 
     private Step restore(NodeId lost, List<NodeId> successors) {

@@ -85,7 +85,11 @@ public final class MemberReconciler {
                 .filter(why -> why.reason() != Exclusion.Reason.WAITING)
                 .isPresent();
         if (policy.followsList() && !isExcluded) {
-            Announcement own = new Announcement(listed, status.configuration().isEmpty() && status.lastIndex() == 0);
+            List<String> addresses = listed.stream()
+                    .map(name -> transport.addressOf(NodeId.of(name)).orElse(""))
+                    .toList();
+            Announcement own =
+                    new Announcement(listed, addresses, status.configuration().isEmpty() && status.lastIndex() == 0);
             announcements.put(status.id(), new Received(own, now));
             broadcast.accept(own.encode());
         }
@@ -122,7 +126,9 @@ public final class MemberReconciler {
             }
         });
         joining.keySet().removeIf(id -> members.isVoter(id) || members.removed().contains(id));
-        return new MemberPlan(leader, lists, joining, policy).steps();
+        MemberPlan plan = new MemberPlan(leader, lists, joining, policy);
+        plan.strangers().forEach(transport::tryAddress);
+        return plan.steps();
     }
 
     private void complete(Request request) {

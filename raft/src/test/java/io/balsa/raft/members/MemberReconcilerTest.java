@@ -96,7 +96,7 @@ class MemberReconcilerTest {
             for (String list : lists == null ? new String[0] : lists.split(" ", -1)) {
                 List<String> names =
                         ids(list.substring(2)).stream().map(NodeId::name).toList();
-                reconciler.received(id(list.charAt(0)), new Announcement(names, list.charAt(1) == '+').encode());
+                reconciler.received(id(list.charAt(0)), new Announcement(names, names, list.charAt(1) == '+').encode());
             }
             reconciler.tick(status, bytes -> {});
             nanos += MemberReconciler.PERIOD_NANOS;
@@ -222,7 +222,7 @@ class MemberReconcilerTest {
 
     @Test
     void aMalformedListIsNotTakenForAnEmptyOne() {
-        assertThat(List.of("", "\nfalse", "n1", "n1 n?\nfalse"))
+        assertThat(List.of("", "\n\nfalse", "n1", "n1 n?\n \nfalse", "n1 n2\n\nfalse"))
                 .allMatch(text -> Announcement.decode(text.getBytes(UTF_8)).isEmpty());
     }
 }

@@ -45,6 +45,11 @@ class MembershipRulesTest extends GroupFixture {
         assertThat(node.status().term()).as("it has not bootstrapped").isZero();
     }
 
+    private static void makeLeader(RaftGroup<?> node) {
+        await(() ->
+                node.isLeader() || get(node.transferLeadership(node.id()).handle((done, failure) -> node.isLeader())));
+    }
+
     private static void awaitPending(RaftGroup<?> node, String text) {
         await(() -> node.health().findings().stream()
                 .anyMatch(finding ->
@@ -107,14 +112,14 @@ class MembershipRulesTest extends GroupFixture {
             staying.get(number - 2).close();
             start(node(number, "234").followMemberList()).awaitReady(TIMEOUT);
         }
-        await(() -> leaving.isLeader()
-                || get(leaving.transferLeadership(leaving.id()).handle((done, failure) -> leaving.isLeader())));
+        makeLeader(leaving);
         RaftGroup<Words> replacement = start(node(4, "234").followMemberList());
         await(() -> replacement.status().configuration().removed().contains(leaving.id()));
         assertThat(teaOf(replacement)).isEqualTo("3");
     }
 
     @Test
+    @Tag("full")
     void anEmptyStoreRejoinsInOneStartButOnlyOnceItsFormerInstanceHasStopped() throws Exception {
         TlsOptions tls = certificate();
         RaftGroup<WordStore> first = start(secured(1, tls));
@@ -124,6 +129,9 @@ class MembershipRulesTest extends GroupFixture {
 
         members.addresses.put("n3", members.addresses.get("n4"));
         RaftGroup<WordStore> empty = start(secured(3, tls).dataDirectory(data.resolve("empty")));
+        assertThat(empty.id().isOnNewDisk()).isTrue();
+        // The former instance has no connection to its successor, so as leader it would report nothing.
+        makeLeader(first);
         awaitPending(first, "let n3 rejoin (its former instance must be silent");
         assertThat(first.status().configuration().isMember(empty.id())).isFalse();
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * A log whose commands are encrypted by {@link EntryCipher} before another log stores them. That log has its usual records, checksums and
  * recovery, and can be checked without a key. Entries that were stored before the encryption began can still be read.
  */
-final class EncryptedLogStorage implements LogStorage {
+final class EncryptedLogStorage implements LogStorage, HasSegments {
     /** Entries are encrypted together up to this size. The log stores an append of this size as one record. */
     private static final int BATCH_BYTES = SegmentedLogStorage.SPLIT_BYTES;
 
@@ -85,6 +85,13 @@ final class EncryptedLogStorage implements LogStorage {
     public void reset(long firstIndex) {
         log.reset(firstIndex);
         onShortened.run();
+    }
+
+    @Override
+    public void endSegment() {
+        if (log instanceof HasSegments segments) {
+            segments.endSegment();
+        }
     }
 
     @Override

@@ -208,6 +208,14 @@ final class Journal implements AutoCloseable {
         hasIdleWork = log.hasIdleWork();
     }
 
+    /** Makes the next record begin a segment. The caller holds the disk lock. */
+    void endSegment() {
+        write();
+        if (log instanceof HasSegments segments) {
+            segments.endSegment();
+        }
+    }
+
     /** Deletes whole segments below an index. The caller holds the disk lock, and all entries are durable. */
     void truncatePrefix(long firstIndexToKeep) {
         places.writeLock().lock();

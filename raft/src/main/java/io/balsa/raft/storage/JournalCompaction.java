@@ -22,6 +22,9 @@ final class JournalCompaction {
 
     private static final int COPIES_PER_SEGMENT = 4;
 
+    /** A purge copies all logs, so it is skipped if they exceed this fraction of a segment. */
+    private static final int PURGED_FRACTION = 8;
+
     private enum Need {
         NOTHING,
         TRUNCATION,
@@ -45,6 +48,9 @@ final class JournalCompaction {
     /** The beginning that the last truncation asked for. Changed with the disk lock. */
     private volatile long triedTo;
 
+    /** The beginning that the last purge asked for. Changed with the disk lock. */
+    private volatile long purgeTo;
+
     /**
      * @param groups all groups, including those that are added later
      * @param newNumber returns a number that no record has used
@@ -59,6 +65,18 @@ final class JournalCompaction {
     /** Called by any thread when a group needs fewer records than before. */
     void onFreed() {
         changed = true;
+    }
+
+    /**
+     * Makes the next steps delete all records of removed logs, if that is cheap. A corrupt record keeps the journal from opening, since it
+     * can't be told whose it was. The caller holds the disk lock.
+     */
+    void purge() {
+        if (groups.stream().mapToLong(GroupState::neededBytes).sum() <= segmentBytes / PURGED_FRACTION) {
+            journal.endSegment();
+            purgeTo = journal.lastIndex() + 1;
+            changed = true;
+        }
     }
 
     /** Whether there is work. May be called from any thread. */
@@ -86,6 +104,8 @@ final class JournalCompaction {
         overdue = size > allowed + allowed / 2;
         if (journal.bytesFrom(Math.max(first, triedTo)) - journal.bytesFrom(firstNeeded()) >= segmentBytes) {
             need = Need.TRUNCATION;
+        } else if (purgeTo > triedTo) {
+            need = firstNeeded() >= purgeTo ? Need.TRUNCATION : Need.COPY;
         } else {
             need = copied != null || size > allowed ? Need.COPY : Need.NOTHING;
         }

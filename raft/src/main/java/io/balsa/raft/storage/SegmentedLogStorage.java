@@ -25,7 +25,7 @@ import java.util.Optional;
  *
  * <p>Each record that is read from disk is checked: its checksums, its index and its term.
  */
-abstract class SegmentedLogStorage implements LogStorage {
+abstract class SegmentedLogStorage implements LogStorage, HasSegments {
     /** The largest payload of an entry. */
     public static final int MAX_PAYLOAD_BYTES = 8 << 20;
 
@@ -44,6 +44,8 @@ abstract class SegmentedLogStorage implements LogStorage {
     private final int maxPayloadBytes;
     private long lastNumber;
     private long unsyncedBytes;
+
+    private boolean endsSegment;
     private StorageException failure;
     private boolean closed;
 
@@ -165,10 +167,16 @@ abstract class SegmentedLogStorage implements LogStorage {
         EntryBytes.split(entries, SPLIT_BYTES, 0, this::appendRecord);
     }
 
+    @Override
+    public void endSegment() {
+        endsSegment = true;
+    }
+
     private void appendRecord(Entries entries) {
         int length = LogRecord.lengthOf(entries);
         try {
-            if (!writer.hasRoomFor(length)) {
+            if (endsSegment || !writer.hasRoomFor(length)) {
+                endsSegment = false;
                 // The mark covers the whole segment before the next one exists.
                 syncSegment();
                 synced.moveMark();

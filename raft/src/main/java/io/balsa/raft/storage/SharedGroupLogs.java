@@ -234,8 +234,15 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
 
     /** Frees the space of removed logs now, since a host without traffic has no idle turns. Syncs go on between its steps. */
     void compact() {
-        for (int step = 0; step < MAX_COMPACTION_STEPS && compaction.isDue(); step++) {
-            journal.atDisk(compaction::step);
+        long removedAt = journal.lastIndex();
+        // One at a time, so that the callers that have waited share one purge.
+        synchronized (compaction) {
+            if (journal.firstIndex() <= removedAt) {
+                journal.atDisk(compaction::purge);
+            }
+            for (int step = 0; step < MAX_COMPACTION_STEPS && compaction.isDue(); step++) {
+                journal.atDisk(compaction::step);
+            }
         }
     }
 

@@ -22,6 +22,9 @@ final class ExclusionTexts {
 
     /** A server without data. The cluster knows its name with another data directory. */
     Exclusion withoutData() {
+        if (commands.isHostOfManyGroups()) {
+            return new Exclusion(Exclusion.Reason.WAITING, "the new replica on host " + self + " waits for its leader");
+        }
         return new Exclusion(
                 Exclusion.Reason.WAITING,
                 "node " + self + " has no data, and cluster '" + clusterId
@@ -48,6 +51,12 @@ final class ExclusionTexts {
 
     /** A server that the others refuse. */
     Exclusion of(Refusal.Kind kind) {
+        if (kind == Refusal.Kind.REMOVED && commands.isHostOfManyGroups()) {
+            return new Exclusion(
+                    Exclusion.Reason.REMOVED,
+                    "node " + self + " was removed from a group of cluster '" + clusterId
+                            + "'; its other groups keep running, and no action is needed");
+        }
         String refused =
                 "the other nodes of cluster '" + clusterId + "' refuse node " + self + ": its data directory is ";
         String wayBack = commands.wayBack(self);

@@ -52,6 +52,11 @@ public interface MemberCommands {
         return Optional.of("balsa data restore");
     }
 
+    /** Whether replicas come and go on a host that keeps running. Messages about that then ask for no action. */
+    default boolean isHostOfManyGroups() {
+        return false;
+    }
+
     /** How the machine of a member comes back if the group does not take its data any more. */
     default String wayBack(NodeId member) {
         return "start it with an empty data directory, and let it back in: " + restore(member);

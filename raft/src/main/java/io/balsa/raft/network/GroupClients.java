@@ -2,6 +2,7 @@ package io.balsa.raft.network;
 
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.GroupNames;
@@ -49,6 +50,8 @@ public final class GroupClients {
     private volatile String onlyGroup = "";
 
     private volatile Function<String, Optional<LeaderHint>> elsewhere = group -> Optional.empty();
+
+    private final Map<String, RaftService> parts = new ConcurrentHashMap<>();
 
     /** Null if forwarded requests stay on the thread of this port. */
     private volatile NetworkThreads forForwarded;
@@ -110,7 +113,38 @@ public final class GroupClients {
             return new GroupSwitch(this::serviceOrRedirect, services::size);
         }
         String group = hello.getGroup().isEmpty() ? onlyGroup : hello.getGroup();
-        return group.isEmpty() ? GroupSummary.serviceOf(services) : serviceOrRedirect(group);
+        return group.isEmpty() ? new WholeHost(false) : serviceOrRedirect(group);
+    }
+
+    /** Serves the requests for a part of the host, from operators who have named no group. */
+    public void servePart(String part, RaftService service) {
+        parts.put(part, service);
+    }
+
+    /** Serves an operator who has named no group. */
+    private final class WholeHost implements RaftService {
+        private final boolean mayChange;
+
+        WholeHost(boolean mayChange) {
+            this.mayChange = mayChange;
+        }
+
+        @Override
+        public CompletableFuture<RaftService> forClient(ClientIdentity client) {
+            return CompletableFuture.completedFuture(new WholeHost(client.isMember()));
+        }
+
+        @Override
+        public CompletableFuture<ClientResponse> submit(ClientRequest request) {
+            RaftService part = request instanceof ClientRequest.ForPart forPart ? parts.get(forPart.part()) : null;
+            if (part == null) {
+                return GroupSummary.serviceOf(services).submit(request);
+            }
+            return mayChange || !request.isChange()
+                    ? part.submit(request)
+                    : CompletableFuture.completedFuture(new ClientResponse.Denied(
+                            "a client certificate can't change hosts; use one that is valid for servers"));
+        }
     }
 
     /**

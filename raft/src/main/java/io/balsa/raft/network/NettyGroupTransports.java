@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Carries the messages of many groups between servers over TCP. All groups of a process share its port, its connections, its node id
@@ -153,6 +154,46 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     public void hostReplicas(Set<NodeId> hosts) {
         hostsReplicas = true;
         hosts.forEach(connections::connectTo);
+    }
+
+    /** Stays connected to one more host. Its other known addresses are tried first. */
+    public void addHost(NodeId host, String address) {
+        connections.learnAddress(host, null, address);
+        connections.connectTo(host);
+    }
+
+    /** Stops dialing a host that is down, until it connects by itself. */
+    public void forgetHost(NodeId host) {
+        if (connections.obstacle(host).isPresent() && rejectedDiskOf(host).isEmpty()) {
+            connections.disconnectFrom(host);
+        }
+    }
+
+    /** The store ID with which a host runs now, if this one rejects it for knowing another. */
+    public Optional<String> rejectedDiskOf(NodeId host) {
+        return connections.connectionTo(host).flatMap(PeerConnection::rejectedDisk);
+    }
+
+    /** Whether a peer rejects the data directory of this host now. */
+    public boolean isOwnDiskRejected() {
+        return connections.isOwnDiskRejected();
+    }
+
+    /** See {@link KnownPeers#hasMet}. */
+    public boolean hasMet(NodeId host) {
+        return knownPeers.hasMet(host);
+    }
+
+    /** Sets what is called before a peer is accepted with another data directory, as it is while all groups here still bootstrap. */
+    public void onExchangedDisk(Consumer<NodeId> listener) {
+        knownPeers.onExchange(listener);
+    }
+
+    /** See {@link KnownPeers#replace}. */
+    public void replaceDisk(NodeId host, String storeId) {
+        if (knownPeers.replace(host, storeId)) {
+            connections.connectionTo(host).ifPresent(PeerConnection::connectNow);
+        }
     }
 
     private NodeId hostOf(NodeId member) {

@@ -16,6 +16,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +43,12 @@ final class PeerConnection {
     private volatile Optional<Obstacle> obstacle = Optional.empty();
     /** Why the last attempt at each address failed, for users. */
     private final Map<HostAndPort, String> failures = new ConcurrentHashMap<>();
+
+    /** The store ID with which the peer responded to the last attempt, if this server knows another. */
+    private volatile Optional<String> rejectedDisk = Optional.empty();
+
+    /** Whether the peer rejected this server's data directory at the last attempt. */
+    private volatile boolean rejectsOwnDisk;
 
     private volatile boolean closed;
     // Used on the event loop only.
@@ -94,6 +101,26 @@ final class PeerConnection {
     /** Why the last attempt to connect failed; empty if it succeeded, or before the first. */
     Optional<Obstacle> obstacle() {
         return obstacle;
+    }
+
+    Optional<String> rejectedDisk() {
+        return rejectedDisk;
+    }
+
+    boolean rejectsOwnDisk() {
+        return rejectsOwnDisk;
+    }
+
+    private void noteDisks(HelloReply reply) {
+        byte[] disk = reply.getStoreId().toByteArray();
+        boolean isStranger = disk.length > 0
+                && reply.getVerdict() == HelloReply.Verdict.WELCOME
+                && all.introductions().isStranger(peer, disk);
+        rejectedDisk = isStranger ? Optional.of(HexFormat.of().formatHex(disk)) : Optional.empty();
+        rejectsOwnDisk = all.introductions()
+                .refusal(peer, reply, "")
+                .filter(refusal -> refusal.kind().isOfDirectory() && !refusal.byStranger())
+                .isPresent();
     }
 
     /** Why the last attempt to connect to an address failed; empty if there was none. */
@@ -193,6 +220,7 @@ final class PeerConnection {
         connected.addListener(done -> {
             if (!done.isSuccess() && current == connected.channel()) {
                 current = null;
+                noteDisks(HelloReply.getDefaultInstance());
                 String reason = ConnectFailure.of(done.cause(), timeoutMillis);
                 failed("UNREACHABLE", reason, reason);
             }
@@ -304,6 +332,7 @@ final class PeerConnection {
                                 + "' answers there");
                 return null;
             }
+            noteDisks(welcome.reply());
             Optional<String> objection;
             try {
                 objection = all.objection(peer, welcome.reply());
@@ -344,6 +373,7 @@ final class PeerConnection {
                 isOutdated = true;
                 return;
             }
+            noteDisks(reply);
             all.meetSuccessor(peer, reply, target);
             excluded = all.refused(peer, reply, text);
         }

@@ -320,6 +320,14 @@ final class PeerConnections {
         gate.closeRemoved();
     }
 
+    Optional<PeerConnection> connectionTo(NodeId peer) {
+        return Optional.ofNullable(connections.get(peer));
+    }
+
+    boolean isOwnDiskRejected() {
+        return connections.values().stream().anyMatch(PeerConnection::rejectsOwnDisk);
+    }
+
     /** Why a peer can't be reached; empty if it can. */
     Optional<Obstacle> obstacle(NodeId peer) {
         return Optional.ofNullable(connections.get(peer)).flatMap(PeerConnection::obstacle);

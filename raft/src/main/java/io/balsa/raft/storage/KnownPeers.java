@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -47,6 +48,7 @@ public final class KnownPeers {
     private final KnownFormats formats;
     private final Map<NodeId, Known> directories = new TreeMap<>();
     private String whyNotSaved = "";
+    private volatile Consumer<NodeId> onExchange = peer -> {};
     /**
      * Held while the files are written. Never taken by a thread that holds this object's monitor, because that one must not
      * wait for the disk.
@@ -178,8 +180,16 @@ public final class KnownPeers {
         return take(peer, introduction, founding, votes, false);
     }
 
+    /** Sets what is called before a new directory replaces the known one during a bootstrap. */
+    public void onExchange(Consumer<NodeId> listener) {
+        onExchange = listener;
+    }
+
     private Verdict take(
             NodeId peer, Introduction introduction, boolean founding, boolean votes, boolean rememberLineage) {
+        if (founding && isStranger(peer, introduction.storeId())) {
+            onExchange.accept(peer);
+        }
         Known before;
         Known now;
         synchronized (this) {
@@ -337,6 +347,17 @@ public final class KnownPeers {
         if (saveOrForget(peer, before, now) != Verdict.KNOWN) {
             throw new StorageException("cannot save that node " + peer + " was given up: " + whyNotSaved());
         }
+    }
+
+    /**
+     * From now on, accepts only this directory of a peer; none if the store ID is empty. Never waits for the disk; see {@link #save}.
+     *
+     * @return whether another directory was known
+     */
+    public synchronized boolean replace(NodeId peer, String storeId) {
+        Known now = new Known(storeId.isEmpty() ? GIVEN_UP : storeId, List.of());
+        Known before = directories.get(peer);
+        return (before == null || !before.storeId().equals(now.storeId())) && directories.put(peer, now) != null;
     }
 
     /** The reason for the last {@link Verdict#NOT_SAVED}. */

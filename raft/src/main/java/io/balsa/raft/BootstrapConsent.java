@@ -21,6 +21,9 @@ import java.util.function.Predicate;
  * it needs their consent in turn, and those that have data reject it.
  */
 final class BootstrapConsent {
+    /** Takes the place of a group's name in the record of {@link #doubt}. No group can have it. */
+    private static final String DOUBTED = "+doubted";
+
     private final NodeSettings settings;
     private final BootstrapPromises promises;
     private final Predicate<String> hasDirectory;
@@ -76,6 +79,16 @@ final class BootstrapConsent {
         Set<NodeId> others = new TreeSet<>(listed);
         others.remove(settings.id);
         return others;
+    }
+
+    /** Records durably that a peer may have voted with another data directory than the one that this host will know. */
+    void doubt(NodeId peer) {
+        promises.add(DOUBTED, peer);
+    }
+
+    /** Whether this host's word may stand for that of the other initial members, any of which might know that the peer was wiped. */
+    boolean mayVouchFor(NodeId peer) {
+        return !promises.of(DOUBTED).contains(peer);
     }
 
     /** A restored group has begun with one member, whatever the list says. */

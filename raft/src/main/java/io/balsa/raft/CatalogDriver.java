@@ -1,16 +1,28 @@
 package io.balsa.raft;
 
+import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.catalog.CatalogCalls;
+import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
+import io.balsa.raft.catalog.HostCalls;
+import io.balsa.raft.catalog.HostService;
+import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.catalog.Restore;
+import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.GroupFiles;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +49,12 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
 
     final GroupCatalog catalog;
     final CatalogCalls calls;
+    final HostCalls hostCalls;
 
     private final NodeId self;
+    private final String disk;
+    private final HostService service;
+    private final Map<String, Restore> restores = new ConcurrentHashMap<>();
     private final GroupsHost groups;
     private final NettyGroupTransports transports;
     private final Optional<GroupFiles> files;
@@ -52,6 +68,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
 
     CatalogDriver(
             GroupDescription<?> description,
+            NodeIdentity identity,
             boolean isAutomatic,
             GroupsHost groups,
             NettyGroupTransports transports,
@@ -60,14 +77,34 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         this.groups = groups;
         this.transports = transports;
         this.files = files;
+        this.disk = HexFormat.of().formatHex(identity.storeId());
+        Optional<Roster> roster = Optional.empty();
+        boolean joins = description.settings.joining
+                && files.map(there -> there.withData().isEmpty()).orElse(true);
+        try {
+            roster = description
+                    .settings
+                    .dataDirectory()
+                    .flatMap(GroupFiles::rosterIn)
+                    .map(Roster::decode);
+        } catch (StorageException corrupt) {
+            LOG.warn("{}; node {} gets the roster from the other hosts", corrupt.getMessage(), self);
+            joins = true;
+        }
+        files.ifPresent(
+                there -> there.restores().forEach((group, order) -> restores.put(group, Restore.decode(order))));
         catalog = new GroupCatalog(
                 self,
                 description.settings.listed(),
+                joins,
                 isAutomatic,
                 this,
+                roster,
                 files.map(GroupFiles::entries).orElse(Map.of()),
                 files.map(there -> List.copyOf(there.withData())).orElse(List.of()));
         calls = new CatalogCalls(catalog, description.requestTimeout);
+        hostCalls = new HostCalls(catalog, description.requestTimeout);
+        service = new HostService(catalog, hostCalls);
         thread = new ScheduledThreadPoolExecutor(
                 1, DaemonThreads.named("balsa-catalog-" + self), new ThreadPoolExecutor.DiscardPolicy());
         workers = Executors.newCachedThreadPool(DaemonThreads.named("balsa-replicas-" + self));
@@ -77,13 +114,55 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     @SuppressWarnings("FutureReturnValueIgnored")
     void begin() {
         transports.memberMessages().receive(TOPIC, this);
+        restores.forEach(this::restore);
         thread.scheduleWithFixedDelay(this::tick, 0, GroupCatalog.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void restore(String group, Restore order) {
+        GroupFiles there = files.orElseThrow();
+        if (!there.hasRestored(group)
+                && catalog.replica(group).filter(order::isFor).isEmpty()) {
+            // The operator has deleted the data.
+            restores.remove(group);
+            there.forgetRestore(group);
+            return;
+        }
+        transports.connect();
+        CompletableFuture<?> unused = calls.restore(group, order).whenComplete((done, failure) -> {
+            if (failure == null) {
+                LOG.info("node {} has restored group '{}'", self, group);
+                there.forgetRestore(group);
+            } else {
+                LOG.error(
+                        "{}; the data stays in restores/ of node {}",
+                        failure.getCause().getMessage(),
+                        self);
+            }
+        });
+    }
+
+    /** Puts the data of a restored group in place, if this replica is its first. */
+    void prepare(String group, CatalogEntry entry) {
+        if (Optional.ofNullable(restores.get(group))
+                .filter(order -> order.isFor(entry))
+                .isPresent()) {
+            files.orElseThrow().useRestored(group);
+        }
+    }
+
+    /** Responds to a request for {@link HostService#PART}. The network's thread must not wait for the catalog. */
+    CompletableFuture<ClientResponse> serve(ClientRequest request) {
+        return CompletableFuture.supplyAsync(() -> service.respond((ClientRequest.ForPart) request), thread);
     }
 
     private void tick() {
         try {
             catalog.tick();
             calls.tick();
+            hostCalls.tick();
+            if (catalog.isRejected() && isWarningDue("")) {
+                LOG.warn("{}", HostsView.whyRejected(self));
+            }
         } catch (RuntimeException | OutOfMemoryError failure) {
             // An exception would cancel all later ticks.
             failed("*", failure);
@@ -99,6 +178,8 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
                     catalog.received(from, bytes);
                 } catch (IllegalArgumentException unknown) {
                     LOG.debug("ignored a message of node {} about its groups", from, unknown);
+                } catch (StorageException unsaved) {
+                    failed("*", unsaved);
                 }
             });
         }
@@ -119,6 +200,43 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         return connected.stream()
                 .filter(peer -> transports.commandFormatOf(peer) >= GroupBootstraps.FORMAT)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<NodeId> reachable() {
+        Set<NodeId> all = new HashSet<>(connected);
+        all.addAll(transports.memberMessages().tooOld());
+        return all;
+    }
+
+    @Override
+    public void connect(NodeId host, String address) {
+        transports.addHost(host, address);
+    }
+
+    @Override
+    public void forget(NodeId host) {
+        transports.forgetHost(host);
+    }
+
+    @Override
+    public String disk() {
+        return disk;
+    }
+
+    @Override
+    public boolean isRejected() {
+        return transports.isOwnDiskRejected();
+    }
+
+    @Override
+    public Optional<String> rejectedDiskOf(NodeId host) {
+        return transports.rejectedDiskOf(host);
+    }
+
+    @Override
+    public void admit(NodeId host, String storeId) {
+        transports.replaceDisk(host, storeId);
     }
 
     /** Any connected host with a replica of a group that has none here. */
@@ -150,6 +268,14 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     @Override
     public void save(String group, byte[] entry) {
         files.ifPresent(there -> there.save(group, entry));
+    }
+
+    @Override
+    public void save(Roster roster) {
+        files.ifPresent(there -> there.saveRoster(roster.encode()));
+        if (!roster.members().equals(catalog.roster().members())) {
+            LOG.info("node {} now knows the hosts {}", self, roster.members());
+        }
     }
 
     @Override
@@ -186,11 +312,18 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
 
     @Override
     public void failed(String group, Throwable failure) {
-        long now = System.nanoTime();
-        if (now - warnedNanos.getOrDefault(group, now - QUIET_NANOS) >= QUIET_NANOS) {
-            warnedNanos.put(group, now);
+        if (isWarningDue(group)) {
             LOG.warn("node {} can't update group '{}', and keeps trying", self, group, failure);
         }
+    }
+
+    private boolean isWarningDue(String subject) {
+        long now = System.nanoTime();
+        boolean isDue = now - warnedNanos.getOrDefault(subject, now - QUIET_NANOS) >= QUIET_NANOS;
+        if (isDue) {
+            warnedNanos.put(subject, now);
+        }
+        return isDue;
     }
 
     /** Waits for what is being written, because the caller unlocks the directory next. */
@@ -207,5 +340,6 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
             Thread.currentThread().interrupt();
         }
         calls.close();
+        hostCalls.close();
     }
 }

@@ -53,12 +53,15 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         CONNECTED,
         REQUEST,
         CONSENT,
+        /** Follows a consent: all initial members have consented to the sender, so the receiver need not wait for one that has stopped since. */
+        BOOTSTRAPPED,
         OBJECTION
     }
 
     private final NettyGroupTransports transports;
     private final BootstrapConsent consent;
     private final Predicate<String> isStarting;
+    private final Predicate<String> hasBootstrapped;
     private final String listed;
     private final ScheduledThreadPoolExecutor thread;
 
@@ -73,13 +76,16 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
             NodeSettings settings,
             NettyGroupTransports transports,
             BootstrapConsent consent,
-            Predicate<String> isStarting) {
+            Predicate<String> isStarting,
+            Predicate<String> hasBootstrapped) {
+        this.hasBootstrapped = hasBootstrapped;
         this.isStarting = isStarting;
         this.transports = transports;
         this.consent = consent;
         this.listed = settings.listed().stream().map(NodeId::value).collect(Collectors.joining(","));
         this.thread = new ScheduledThreadPoolExecutor(
                 1, DaemonThreads.named("balsa-bootstrap-" + settings.id), new ThreadPoolExecutor.DiscardPolicy());
+        transports.onExchangedDisk(consent::doubt);
         transports.setCommandFormat(FORMAT);
         transports.memberMessages().receive(TOPIC, this);
         thread.scheduleWithFixedDelay(
@@ -160,6 +166,9 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
             Optional<String> objection = consent.objection(group, from, members);
             if (objection.isEmpty()) {
                 tell(from, Kind.CONSENT, group, words[2]);
+                if (hasBootstrapped.test(group) && consent.mayVouchFor(from)) {
+                    tell(from, Kind.BOOTSTRAPPED, group, words[2]);
+                }
             } else if (!isStarting.test(group)) {
                 // During its own start, this host has a directory that it has not read yet. The peer retries.
                 tell(from, Kind.OBJECTION, group, objection.get());
@@ -168,6 +177,9 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
             bootstrap.objected(from, words[2]);
         } else if (bootstrap != null && words[2].equals(listed)) {
             bootstrap.consented(from);
+            if (kind == Kind.BOOTSTRAPPED) {
+                bootstrap.stopWaiting();
+            }
         }
     }
 
@@ -196,6 +208,9 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
     /** The transport of a group that bootstraps, and the receiver of its events. */
     private final class Bootstrap extends ForwardingTransport implements Transport.Receiver {
         private final String group;
+        private final Set<NodeId> needed;
+        private final Set<NodeId> unmet = ConcurrentHashMap.newKeySet();
+        private final Set<NodeId> rejecting = ConcurrentHashMap.newKeySet();
         private final Set<NodeId> missing = ConcurrentHashMap.newKeySet();
         private final Set<NodeId> withheld = ConcurrentHashMap.newKeySet();
         private final Map<NodeId, String> objections = new ConcurrentHashMap<>();
@@ -206,7 +221,9 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         Bootstrap(String group, Set<NodeId> needed, Transport transport) {
             super(transport);
             this.group = group;
+            this.needed = Set.copyOf(needed);
             missing.addAll(needed);
+            unmet.addAll(needed);
         }
 
         @Override
@@ -218,11 +235,12 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         }
 
         void requestAll() {
-            missing.forEach(this::request);
+            // Also those that have consented, since they may have bootstrapped by now.
+            needed.forEach(this::request);
         }
 
         void request(NodeId peer) {
-            if (!missing.contains(peer)) {
+            if (!needed.contains(peer)) {
                 return;
             }
             if (transports.announcedFormatOf(peer).orElse(FORMAT) < FORMAT) {
@@ -236,10 +254,20 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         void consented(NodeId peer) {
             missing.remove(peer);
             objections.remove(peer);
-            if (missing.isEmpty()) {
-                pending.remove(group, this);
-            }
             release(peer);
+        }
+
+        /** Only a host that rejects this one's data directory still counts. */
+        void stopWaiting() {
+            for (NodeId peer : unmet) {
+                if (!transports.hasMet(peer)) {
+                    consent.doubt(peer);
+                }
+                if (!rejecting.contains(peer)) {
+                    withheld.add(peer);
+                    consented(peer);
+                }
+            }
         }
 
         void objected(NodeId peer, String why) {
@@ -253,6 +281,10 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
         private void release(NodeId peer) {
             if (!isClosed && !missing.contains(peer) && withheld.remove(peer)) {
                 node.onWelcome(peer);
+                unmet.remove(peer);
+                if (unmet.isEmpty()) {
+                    pending.remove(group, this);
+                }
             }
         }
 
@@ -271,12 +303,14 @@ final class GroupBootstraps implements GroupTransports, MemberMessages.Receiver 
 
         @Override
         public void onWelcome(NodeId peer) {
+            rejecting.remove(peer);
             withheld.add(peer);
             release(peer);
         }
 
         @Override
         public void onRefused(NodeId peer, Refusal refusal) {
+            rejecting.add(peer);
             withheld.remove(peer);
             node.onRefused(peer, refusal);
         }

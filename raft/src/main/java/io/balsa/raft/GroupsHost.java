@@ -13,6 +13,8 @@ import io.balsa.raft.catalog.CatalogCalls;
 import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
+import io.balsa.raft.catalog.HostCalls;
+import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
@@ -140,7 +142,7 @@ final class GroupsHost implements AutoCloseable {
         transports.hostReplicas(members.keySet());
         peers = GroupPeers.over(transports, options, description.applicationVersion);
         balance = new LeaderBalance(transports.memberMessages(), peers.priorities());
-        transports.setMemberCommands(new GroupMemberCommands());
+        transports.setMemberCommands(new HostMemberCommands());
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
         // here.
         transports.listen();
@@ -148,12 +150,15 @@ final class GroupsHost implements AutoCloseable {
         files = data.directory()
                 .map(directory -> new GroupFiles(
                         settings.dataDirectory().orElseThrow(), parts.keep("log", SharedGroupLogs.open(directory))));
-        driver = parts.keep("catalog", new CatalogDriver(description, eachGroup.isPresent(), this, transports, files));
+        driver = parts.keep(
+                "catalog", new CatalogDriver(description, identity, eachGroup.isPresent(), this, transports, files));
         BootstrapConsent consent = new BootstrapConsent(
                 settings,
                 group -> directoryOf(group).filter(Files::exists).isPresent(),
                 driver.catalog::whyNotFromList);
-        bootstraps = parts.keep("bootstraps", new GroupBootstraps(settings, transports, consent, this::isStarting));
+        bootstraps = parts.keep(
+                "bootstraps",
+                new GroupBootstraps(settings, transports, consent, this::isStarting, this::hasBootstrapped));
         // Each group has at most one save in this queue.
         hardStateThreads = new ThreadPoolExecutor(
                 MAX_SAVING_VOTES,
@@ -184,6 +189,7 @@ final class GroupsHost implements AutoCloseable {
 
     private void begin(boolean balancesLeaders) {
         Set<String> replicas = driver.catalog.replicas();
+        port.clients().servePart(HostService.PART, driver::serve);
         driver.begin();
         port.clients().redirect(driver::hostElsewhere);
         if (eachGroup.isPresent()) {
@@ -206,18 +212,26 @@ final class GroupsHost implements AutoCloseable {
 
     /** Makes a call of the catalog, and completes its result on the application's executor. */
     CompletableFuture<Void> call(Function<CatalogCalls, CompletableFuture<Void>> call) {
+        return onExecutor(call.apply(driver.calls));
+    }
+
+    /** Like {@link #call}. */
+    CompletableFuture<Void> changeHosts(Function<HostCalls, CompletableFuture<Void>> call) {
+        return onExecutor(call.apply(driver.hostCalls));
+    }
+
+    private CompletableFuture<Void> onExecutor(CompletableFuture<Void> call) {
         if (!isClosed) {
             transports.connect();
         }
         CompletableFuture<Void> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = call.apply(driver.calls)
-                .whenComplete((done, failure) -> tell(() -> {
-                    if (failure == null) {
-                        result.complete(null);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                }));
+        CompletableFuture<?> unused = call.whenComplete((done, failure) -> tell(() -> {
+            if (failure == null) {
+                result.complete(null);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        }));
         return result;
     }
 
@@ -244,6 +258,12 @@ final class GroupsHost implements AutoCloseable {
     private boolean isStarting(String group) {
         Member member = groups.get(group);
         return member != null && !member.start.isDone();
+    }
+
+    private boolean hasBootstrapped(String group) {
+        return running(group)
+                .filter(replica -> replica.node().status().exclusion().isEmpty())
+                .isPresent();
     }
 
     Optional<CatalogHost.Running> running(String group) {
@@ -276,7 +296,7 @@ final class GroupsHost implements AutoCloseable {
         }
         try {
             GroupSetup setup =
-                    new GroupSetup(group, entry.get().incarnation().properties(), description, directoryOf(group));
+                    new GroupSetup(group, entry.get().incarnation().givenProperties(), description, directoryOf(group));
             eachGroup.get().accept(setup);
             if (setup.newReplica == null) {
                 throw new IllegalStateException("eachGroup(…) has given it no state");
@@ -324,6 +344,7 @@ final class GroupsHost implements AutoCloseable {
                 checkNotAlone(group);
             }
             CatalogEntry entry = driver.catalog.replicaOrListed(group);
+            driver.prepare(group, entry);
             return UsedStates.start(newReplica, replica -> start(group, entry, replica, own, member, onStart));
         } finally {
             if (!member.start.isDone()) {
@@ -368,6 +389,7 @@ final class GroupsHost implements AutoCloseable {
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(
                 wireName, id, builder -> assembly.describe(describeMembers(builder, group, entry, storage), options)
+                        .memberCommands(new HostMemberCommands())
                         .peerDirectory(transports)
                         .log(storage.log())
                         .hardState(storage.hardState())

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * <p>Commands for leaders in another process share a second connection to it, which is closed after a minute without commands.
  *
  * <p>With {@link Builder#eachGroup}, groups are {@linkplain #create created}, {@linkplain #move moved} and {@linkplain #delete deleted} at run time,
- * from any host. These calls need a majority of the hosts in the builder's list, and have its request timeout. Their futures complete on its
+ * from any host. These calls need a majority of the {@linkplain #hosts hosts}, and have the builder's request timeout. Their futures complete on its
  * executor. They fail with a {@link io.balsa.raft.client.NotAppliedException}, or with an {@link io.balsa.raft.client.OutcomeUnknownException}: the
  * hosts then continue by themselves, also after a crash, and repeating the call waits for that.
  *
@@ -67,7 +67,7 @@ public final class RaftGroups implements AutoCloseable {
      * @return the member; closing it ends only this group, while {@link #close} ends all of them
      * @throws IllegalArgumentException if this process has already started the group, or the name is not valid
      * @throws IllegalStateException if this process has consented to bootstrap the group with hosts that its member list now lacks; if the
-     *     group was deleted; or if it has moved away or was created on other hosts
+     *     group was deleted; or if it has moved away or was created on other hosts; or if it is new, and this host was {@linkplain Hosts#replace replaced}
      */
     public <M extends ReplicatedState> RaftGroup<M> start(String group, Supplier<M> newState) {
         return host.start(group, () -> Replica.of(newState));
@@ -97,7 +97,7 @@ public final class RaftGroups implements AutoCloseable {
      * exists and was created with the same arguments.
      *
      * @param group as for {@link #start}; it may be the name of a deleted group
-     * @param hosts its initial members, at most 32. All must be running, and be listed here or list this host. This host need not be one
+     * @param hosts its initial members, at most 32. All must be running, and not drained. This host need not be one
      * @param properties for {@link GroupSetup#properties}: at most 4,096 characters in all. They are stored unencrypted
      * @return completes when the group exists, and this host has started its replica, if it has one
      * @throws IllegalArgumentException if an argument is not valid
@@ -123,6 +123,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /**
      * Deletes a group on all hosts, with its data. A host that is down erases its replica when it returns. Succeeds also if there is no such group.
+     * It erases nothing unless a majority of the voters responds or was {@linkplain Hosts#abandon abandoned}.
      *
      * @return completes when a majority of the group's voters has stopped for good, so that its name is free, and this host has erased its replica
      */
@@ -161,6 +162,11 @@ public final class RaftGroups implements AutoCloseable {
     public CompletableFuture<Void> join(String group) {
         GroupsHost.checkName(group);
         return host.call(calls -> calls.move(group, Optional.empty(), id(), (index, last) -> {}));
+    }
+
+    /** The hosts of the cluster, and the calls that change them. */
+    public Hosts hosts() {
+        return new Hosts(host, progress -> {});
     }
 
     /** The names of the groups of which this host has a replica, whether or not it runs. */

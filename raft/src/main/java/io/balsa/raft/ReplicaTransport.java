@@ -10,6 +10,7 @@ import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.Obstacle;
 import io.balsa.raft.port.Refusal;
 import io.balsa.raft.port.Transport;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,8 @@ final class ReplicaTransport extends ForwardingTransport implements Transport.Re
     private NodeId replicaOn(NodeId host) {
         return members.members().stream()
                 .filter(member -> Incarnation.hostOf(member).equals(host))
-                .findFirst()
+                // The latest, while it replaces a lost one.
+                .max(Comparator.naturalOrder())
                 .orElse(host);
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.raft.catalog;
 
-import io.balsa.raft.catalog.GroupCatalog.Name;
 import io.balsa.raft.catalog.Incarnation.Phase;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
@@ -11,6 +10,7 @@ import io.balsa.raft.core.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +35,7 @@ public final class CatalogCalls {
     private final GroupCatalog catalog;
     private final long timeoutTicks;
     private final List<Call> calls = new ArrayList<>();
+    private final Set<String> restoring = new HashSet<>();
     private boolean isClosed;
 
     public CatalogCalls(GroupCatalog catalog, Duration timeout) {
@@ -71,9 +72,20 @@ public final class CatalogCalls {
             return catalog.host.addressOf(host).orElseThrow(() -> rejected("node " + host + " has no address"));
         }
 
+        void checkTakesReplicas(NodeId host) {
+            if (!catalog.roster().takesReplicas(host)) {
+                throw rejected("host " + host + " was drained or removed; add it again first");
+            }
+        }
+
+        /** Whether a deletion would finish. Otherwise it would only erase the replicas that are left. */
+        boolean canStop(Name name) {
+            return catalog.confirmations.canStop(catalog.responded(name), name.known.voters());
+        }
+
         void poll(Name name) {
             Set<NodeId> responded = catalog.responded(name);
-            if (begun == null && responded.containsAll(needed) && GroupCatalog.isMajority(responded, catalog.listed)) {
+            if (begun == null && responded.containsAll(needed) && catalog.isQuorum(responded) && !name.isForgotten) {
                 begin(name.known).ifPresent(next -> {
                     begun = next;
                     name.known = next;
@@ -85,9 +97,13 @@ public final class CatalogCalls {
             }
         }
 
+        void timeOut(Name name) {
+            throw gaveUp(name, "in time");
+        }
+
         RequestException gaveUp(Name name, String when) {
             Set<NodeId> silent = new TreeSet<>(needed);
-            silent.addAll(catalog.listed);
+            silent.addAll(catalog.roster().members());
             name.known.members().members().forEach(member -> silent.add(Incarnation.hostOf(member)));
             silent.remove(catalog.self);
             silent.removeAll(catalog.host.peers());
@@ -95,6 +111,11 @@ public final class CatalogCalls {
                     ? ""
                     : "; " + silent
                             + " are down, not listed, of an earlier version, or run no group and lack eachGroup(…)";
+            if (!catalog.isQuorum(catalog.responded(name))) {
+                why += "; " + catalog.whyNoQuorum(catalog.responded(name));
+            } else if (!canStop(name)) {
+                why += "; the group lacks a majority. If hosts have lost their data for good, see `balsa host abandon`";
+            }
             return begun == null
                     ? rejected("the hosts that it needs did not respond " + when + why)
                     : new OutcomeUnknownException("the call to " + what + " did not finish " + when + why
@@ -107,22 +128,26 @@ public final class CatalogCalls {
         return add(new Call("create", group, hosts) {
             @Override
             Optional<Incarnation> begin(Incarnation known) {
-                if (known.phase() == Phase.DELETING) {
+                if (known.phase() == Phase.DELETING || restoring.contains(group)) {
                     return Optional.empty();
+                } else if (known.isLive()) {
+                    boolean hasHosts = known.initialHosts().equals(hosts)
+                            || known.properties().containsKey(Restore.PROPERTY);
+                    if (!hasHosts || !known.givenProperties().equals(properties)) {
+                        throw taken();
+                    }
+                    return Optional.of(known);
                 }
+                hosts.forEach(this::checkTakesReplicas);
                 Map<NodeId, String> initial = new TreeMap<>();
-                hosts.forEach(host -> initial.put(host, addressOf(host)));
-                Incarnation wanted = new Incarnation(
-                        known.number() + (known.isLive() ? 0 : 1),
+                hosts.forEach(host -> initial.put(catalog.roster().idOf(host), addressOf(host)));
+                return Optional.of(new Incarnation(
+                        known.number() + 1,
                         Phase.CREATING,
                         Configuration.of(initial),
                         properties,
                         Configuration.EMPTY,
-                        List.of());
-                if (known.isLive() && !known.isSameGroup(wanted)) {
-                    throw taken();
-                }
-                return Optional.of(known.merge(wanted));
+                        List.of()));
             }
 
             private NotAppliedException taken() {
@@ -162,7 +187,9 @@ public final class CatalogCalls {
         return add(new Call("delete", group, Set.of()) {
             @Override
             Optional<Incarnation> begin(Incarnation known) {
-                return Optional.of(known.isLive() ? known.in(Phase.DELETING) : known);
+                return known.isLive()
+                        ? Optional.of(known.in(Phase.DELETING)).filter(any -> canStop(catalog.name(group)))
+                        : Optional.of(known);
             }
 
             @Override
@@ -173,6 +200,60 @@ public final class CatalogCalls {
                                 || (saved.number() == begun.number() && saved.phase() == Phase.DELETED));
             }
         });
+    }
+
+    /** Deletes a group, creates its successor on this host, and adds the former hosts to that. It waits for as long as that takes. */
+    public CompletableFuture<Void> restore(String group, Restore order) {
+        Incarnation wanted = order.wanted();
+        Call call = new Call("restore", group, Set.of()) {
+            @Override
+            Optional<Incarnation> begin(Incarnation known) {
+                Name name = catalog.name(group);
+                if (known.isSameGroup(wanted)) {
+                    return Optional.of(known);
+                } else if (known.number() >= wanted.number()) {
+                    throw rejected("the name has been restored or created again meanwhile");
+                } else if (wanted.voters().stream().anyMatch(catalog.roster()::isLost)) {
+                    throw rejected("this host has been replaced meanwhile");
+                }
+                checkTakesReplicas(catalog.self);
+                if (known.isLive() && canStop(name)) {
+                    name.known = known.in(Phase.DELETING);
+                    catalog.advance(name);
+                }
+                return Optional.of(wanted).filter(any -> known.phase() == Phase.DELETED);
+            }
+
+            @Override
+            boolean hasSucceeded(Name name) {
+                if (!order.isFor(name.saved)
+                        || !name.known.isSameGroup(wanted)
+                        || catalog.host.running(group).isEmpty()) {
+                    return false;
+                }
+                for (NodeId former : order.former().voters()) {
+                    NodeId host = Incarnation.hostOf(former);
+                    if (catalog.roster().takesReplicas(host)
+                            && !name.known.hosts().contains(host)) {
+                        name.known = name.known.with(
+                                new Move(catalog.roster().idOf(host), addressOf(host), Optional.empty()));
+                    }
+                }
+                catalog.advance(name);
+                return name.known.equals(name.saved.incarnation());
+            }
+
+            @Override
+            void timeOut(Name name) {
+                catalog.host.failed(group, gaveUp(name, "yet"));
+                ticksLeft = timeoutTicks;
+                begun = null;
+            }
+        };
+        synchronized (catalog) {
+            restoring.add(group);
+            return add(call).whenComplete((done, failure) -> restoring.remove(group));
+        }
     }
 
     /**
@@ -193,11 +274,23 @@ public final class CatalogCalls {
                 } else if (known.members().isEmpty()) {
                     return Optional.empty();
                 }
+                Optional<String> conflict = catalog.name(group).conflict(catalog.self);
+                if (conflict.isPresent()) {
+                    throw rejected(conflict.get());
+                }
                 Optional<NodeId> leaving = from.flatMap(known::memberOn);
                 Optional<NodeId> present = known.memberOn(to);
+                if (present.filter(id -> catalog.isLost(catalog.name(group), id))
+                        .isPresent()) {
+                    // The leader replaces it.
+                    return Optional.empty();
+                }
                 boolean votes = present.filter(known.members()::isVoter).isPresent();
                 boolean hasLeft = from.isEmpty()
-                        || (leaving.isEmpty() && known.members().removed().contains(from.get()));
+                        || (leaving.isEmpty()
+                                && known.members().removed().stream()
+                                        .map(Incarnation::hostOf)
+                                        .anyMatch(from.get()::equals));
                 if (votes && !hasLeft) {
                     throw rejected("node " + to + " has a replica already");
                 } else if (!votes
@@ -205,8 +298,10 @@ public final class CatalogCalls {
                         && leaving.filter(known.members()::isVoter).isEmpty()) {
                     throw rejected("node " + from.get() + " is not among its voters, "
                             + known.members().voters());
+                } else if (!votes) {
+                    checkTakesReplicas(to);
                 }
-                NodeId joining = present.or(() -> Move.nextReplicaOn(to, known.members()))
+                NodeId joining = present.or(() -> catalog.roster().nextReplicaOn(to, known.members()))
                         .orElseThrow(
                                 () -> rejected("it can return only to a host whose name has at most 50 characters"));
                 Set<NodeId> peers = catalog.host.peers();
@@ -275,7 +370,7 @@ public final class CatalogCalls {
                 try {
                     call.poll(name);
                     if (!call.result.isDone() && --call.ticksLeft <= 0) {
-                        throw call.gaveUp(name, "in time");
+                        call.timeOut(name);
                     }
                 } catch (RequestException failure) {
                     call.result.completeExceptionally(failure);

@@ -19,7 +19,8 @@ import java.util.TreeMap;
  *
  * @param replica the id of this host's replica; empty if it has none
  * @param joins whether that replica was added to a running group
- * @param lastMembers while the group is being deleted: the latest members that this host had, committed or not
+ * @param lastMembers while the group is being deleted: the latest members that this host had, committed or not. With a replica: its
+ *     members if it has another history than the known group
  */
 public record CatalogEntry(
         Incarnation incarnation, Optional<NodeId> replica, boolean joins, Configuration lastMembers) {
@@ -73,7 +74,11 @@ public record CatalogEntry(
 
     /** @throws IllegalArgumentException if the bytes are malformed, or of a later version */
     static CatalogEntry decode(byte[] bytes) {
-        try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
+        return read(new DataInputStream(new ByteArrayInputStream(bytes)));
+    }
+
+    static CatalogEntry read(DataInputStream input) {
+        try {
             int version = input.readUnsignedByte();
             if (version != VERSION) {
                 throw new IllegalArgumentException("it has version " + version + ", and this Balsa reads " + VERSION);

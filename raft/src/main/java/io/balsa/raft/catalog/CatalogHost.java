@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The network, the disk and the replicas of a host, as its {@link GroupCatalog} uses them. Only {@link #save} may block. */
+/** The network, the disk and the replicas of a host, as its {@link GroupCatalog} uses them. Only {@code save} may block. */
 public interface CatalogHost {
     /**
      * A replica that runs.
@@ -19,13 +19,37 @@ public interface CatalogHost {
     /** The other hosts that are connected and have a catalog. */
     Set<NodeId> peers();
 
+    /** Also those of versions without a catalog. */
+    Set<NodeId> reachable();
+
     Optional<String> addressOf(NodeId host);
+
+    /** Stays connected to a host. Ignores a malformed address. */
+    void connect(NodeId host, String address);
+
+    /** Stops dialing a former host, if it is down. */
+    void forget(NodeId host);
+
+    /** The store ID of this host's data directory. */
+    String disk();
+
+    /** Whether a peer rejects this host's data directory now. */
+    boolean isRejected();
+
+    /** The store ID with which a host runs now, if this one rejects it for knowing another. */
+    Optional<String> rejectedDiskOf(NodeId host);
+
+    /** Accepts only this data directory of a host from now on; none if the store ID is empty. */
+    void admit(NodeId host, String disk);
 
     /** May lose the message. */
     void send(NodeId to, byte[] message);
 
     /** Replaces the entry of a group, atomically and durably. */
     void save(String group, byte[] entry);
+
+    /** Replaces the roster, atomically and durably. */
+    void save(Roster roster);
 
     Optional<Running> running(String group);
 

@@ -8,6 +8,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -17,9 +18,15 @@ import java.util.zip.InflaterInputStream;
  *
  * @param lastIndex the end of the sender's log, if it leads the group during a move
  * @param learners how much of that log each learner has
+ * @param roster the digest of the sender's roster. It comes last, where earlier versions send and read nothing
  */
 record CatalogMessage(
-        String group, boolean wantsResponse, CatalogEntry entry, long lastIndex, Map<NodeId, Long> learners) {
+        String group,
+        boolean wantsResponse,
+        CatalogEntry entry,
+        long lastIndex,
+        Map<NodeId, Long> learners,
+        OptionalLong roster) {
     private static final int MAX_ENTRY_BYTES = 2 << 20;
 
     byte[] encode() {
@@ -34,6 +41,9 @@ record CatalogMessage(
                 output.writeLong(learner.getValue());
             }
             output.write(entry.encode());
+            if (roster.isPresent()) {
+                output.writeLong(roster.getAsLong());
+            }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -51,8 +61,10 @@ record CatalogMessage(
             for (int left = input.readInt(); left > 0; left--) {
                 learners.put(NodeId.of(input.readUTF()), input.readLong());
             }
-            CatalogEntry entry = CatalogEntry.decode(input.readNBytes(MAX_ENTRY_BYTES));
-            return new CatalogMessage(group, wantsResponse, entry, lastIndex, learners);
+            DataInputStream rest = new DataInputStream(new ByteArrayInputStream(input.readNBytes(MAX_ENTRY_BYTES)));
+            CatalogEntry entry = CatalogEntry.read(rest);
+            OptionalLong roster = rest.available() == 0 ? OptionalLong.empty() : OptionalLong.of(rest.readLong());
+            return new CatalogMessage(group, wantsResponse, entry, lastIndex, learners, roster);
         } catch (IOException e) {
             throw new IllegalArgumentException("it is malformed: " + e, e);
         }

@@ -2,19 +2,14 @@ package io.balsa.raft.catalog;
 
 import io.balsa.raft.catalog.Incarnation.Phase;
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.Role;
-import io.balsa.raft.node.RaftNode;
-import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.Exclusion;
-import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StorageException;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -22,16 +17,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One host's catalog of groups. It sends each {@link CatalogEntry} to each peer until both agree, and makes the local replica match the entry.
  * No step has a coordinator: any host that sees its condition takes it, so a crash leaves nothing half done. Thread-safe.
  *
  * <ul>
- *   <li>A group becomes active once all its initial members and a majority of the listed hosts have promised it the name.
+ *   <li>A group becomes active once all its initial members and a quorum of the {@link Roster} have promised it the name.
  *   <li>The leader carries out its moves. A host starts a replica when it finds itself among the learners, and erases one that was removed.
  *   <li>It is deleted once the hosts that have stopped it leave no quorum.
  * </ul>
@@ -42,13 +35,12 @@ public final class GroupCatalog {
 
     private static final int TICKS_PER_RETRY = 5;
 
-    /** A learner that is silent for longer makes no progress. */
-    private static final long MAX_SILENT_MILLIS = 2_000;
-
     final NodeId self;
     final CatalogHost host;
-    final Set<NodeId> listed;
+    final HostAgreement hosts;
+    final Confirmations confirmations = new Confirmations(this);
 
+    private final LeaderSteps leaderSteps = new LeaderSteps(this);
     private final boolean isAutomatic;
     /** Changed with the lock held. That is also held during a sync, so what is saved can be read without it. */
     private final Map<String, Name> names = new ConcurrentSkipListMap<>();
@@ -56,61 +48,32 @@ public final class GroupCatalog {
     private long ticks;
     private Set<NodeId> lastPeers = Set.of();
 
-    /** All that this host knows of one name. */
-    static final class Name {
-        final String group;
-        final Map<NodeId, CatalogEntry> heard = new TreeMap<>();
-        volatile CatalogEntry saved = CatalogEntry.NONE;
-
-        /** Ahead of {@link #saved} while the replica stops. */
-        Incarnation known = Incarnation.NONE;
-
-        /** The start, stop or erasure in flight. */
-        CompletableFuture<?> work = CompletableFuture.completedFuture(null);
-
-        /** Whether data may be left that belongs to no replica. */
-        boolean hasLeftovers;
-
-        boolean isStopping;
-
-        /** The same object as {@link #known} while no step is due and all peers agree. Ticks skip such a name, so idle groups cost little. */
-        Incarnation settled;
-
-        Configuration applied = Configuration.EMPTY;
-        CompletableFuture<?> change = CompletableFuture.completedFuture(null);
-
-        // The leader's latest report of a move, and how many it has made.
-        long lastIndex;
-        Map<NodeId, Long> learners = Map.of();
-        long reports;
-
-        Name(String group) {
-            this.group = group;
-        }
-    }
-
     /**
      * @param listed the hosts in this one's list, including itself
+     * @param joins whether the host is added to an existing cluster
      * @param isAutomatic whether the host starts its replicas itself. Otherwise a removed replica of a listed group keeps running, as in released versions
-     * @param entries what {@link CatalogHost#save} has stored
+     * @param entries what the host has stored per name; no bytes for a corrupt entry of a group without data
      * @param withData the groups of which the host has any data
      * @throws StorageException if an entry can't be read
      */
     public GroupCatalog(
             NodeId self,
             Set<NodeId> listed,
+            boolean joins,
             boolean isAutomatic,
             CatalogHost host,
+            Optional<Roster> roster,
             Map<String, byte[]> entries,
             Collection<String> withData) {
         this.self = self;
-        this.listed = new TreeSet<>(listed);
         this.isAutomatic = isAutomatic;
         this.host = host;
+        this.hosts = new HostAgreement(this, listed, joins, roster);
         entries.forEach((group, bytes) -> {
             Name name = name(group);
+            name.isForgotten = bytes.length == 0;
             try {
-                name.saved = CatalogEntry.decode(bytes);
+                name.saved = name.isForgotten ? CatalogEntry.NONE : CatalogEntry.decode(bytes);
             } catch (IllegalArgumentException e) {
                 throw new StorageException(
                         "can't read the catalog entry of group '" + group + "': " + e.getMessage(), e);
@@ -131,6 +94,45 @@ public final class GroupCatalog {
         return names.computeIfAbsent(group, Name::new);
     }
 
+    Collection<Name> names() {
+        return names.values();
+    }
+
+    /** The groups that have or are getting a member on a host. */
+    List<Name> namesOn(NodeId member) {
+        return names().stream()
+                .filter(name -> name.known.hosts().contains(member))
+                .toList();
+    }
+
+    /** Does not block. */
+    public Roster roster() {
+        return hosts.roster();
+    }
+
+    /** Whether the cluster knows this host's name with another data directory. Does not block. */
+    public boolean isRejected() {
+        return hosts.isRejected();
+    }
+
+    boolean isQuorum(Set<NodeId> those) {
+        return roster().isQuorum(those) && !isRejected();
+    }
+
+    String whyNoQuorum(Set<NodeId> those) {
+        return isRejected()
+                ? HostsView.whyRejected(self)
+                : those + " are no quorum of the hosts " + roster().members()
+                        + "; start the others, or if their data is lost for good, see `balsa host abandon`";
+    }
+
+    /** Whether a replica was on a lost disk. One that its host still reports is not, so data is never erased for its ID alone. */
+    boolean isLost(Name name, NodeId replica) {
+        NodeId owner = Incarnation.hostOf(replica);
+        CatalogEntry entry = owner.equals(self) ? name.saved : name.heard.getOrDefault(owner, CatalogEntry.NONE);
+        return roster().isLost(replica) && !entry.replica().equals(Optional.of(replica));
+    }
+
     /** The groups of which this host has a replica, whether or not it runs. */
     public SortedSet<String> replicas() {
         return names.values().stream()
@@ -141,16 +143,16 @@ public final class GroupCatalog {
 
     /** The hosts of each active group, learners included, as far as this host knows. */
     public Map<String, SortedSet<String>> placement() {
-        Map<String, SortedSet<String>> hosts = new TreeMap<>();
+        Map<String, SortedSet<String>> placement = new TreeMap<>();
         names.forEach((group, name) -> {
             Incarnation saved = name.saved.incarnation();
             if (saved.phase() == Phase.ACTIVE) {
                 SortedSet<String> ofGroup = new TreeSet<>();
                 saved.members().members().forEach(member -> ofGroup.add(member.name()));
-                hosts.put(group, ofGroup);
+                placement.put(group, ofGroup);
             }
         });
-        return hosts;
+        return placement;
     }
 
     /** The hosts of the voters of an active group of which this host has no replica; otherwise none. Does not block. */
@@ -195,6 +197,10 @@ public final class GroupCatalog {
     public synchronized CatalogEntry replicaOrListed(String group) {
         Name name = name(group);
         if (name.saved.replica().isEmpty() && mayStartFromList(name)) {
+            Optional<String> forgotten = whatIsForgotten(group, self);
+            if (forgotten.isPresent()) {
+                throw cannotStart(group, forgotten.get());
+            }
             assignFromList(name);
         }
         return replica(group)
@@ -208,8 +214,18 @@ public final class GroupCatalog {
         boolean isLateVoter =
                 known.isListed() && known.isLive() && known.members().isVoter(member);
         return known.equals(Incarnation.NONE) || known.mayBeUnborn() || isLateVoter
-                ? Optional.empty()
+                ? whatIsForgotten(group, member)
                 : Optional.of(whyTaken(known));
+    }
+
+    /** A replica from a list has the plain name of its host as its ID, which may have voted before. */
+    private Optional<String> whatIsForgotten(String group, NodeId member) {
+        if (roster().isLost(member)) {
+            return Optional.of("host " + member + " was replaced, so it gets replicas only by create, join and move");
+        }
+        return Optional.ofNullable(names.get(group))
+                .filter(name -> name.isForgotten)
+                .map(name -> "its catalog entry is corrupt, and too few hosts have sent theirs yet");
     }
 
     /** Throws an {@link IllegalStateException} if a group of this name is known to have a member on another host. */
@@ -256,7 +272,14 @@ public final class GroupCatalog {
      * @throws IllegalArgumentException if it is malformed, or of a later version
      */
     public synchronized void received(NodeId from, byte[] bytes) {
+        if (HostAgreement.isReport(bytes)) {
+            hosts.received(from, bytes);
+            return;
+        }
         CatalogMessage message = CatalogMessage.decode(bytes);
+        if (!hosts.accepts(message.roster())) {
+            return;
+        }
         CatalogEntry entry = message.entry();
         // A question about an unused name leaves no trace.
         Name name = entry.equals(CatalogEntry.NONE)
@@ -281,11 +304,35 @@ public final class GroupCatalog {
                 && other.number() == name.known.number()
                 && other.phase() == Phase.ACTIVE
                 && !other.isListed()
-                && (name.saved.replica().isEmpty()
-                        || host.running(name.group)
-                                .map(replica -> replica.node().status())
-                                .filter(status -> status.term() == 0 && status.lastIndex() == 0)
-                                .isPresent());
+                && (name.saved.replica().isEmpty() || runsWithoutData(name));
+    }
+
+    private boolean runsWithoutData(Name name) {
+        return host.running(name.group)
+                .map(replica -> replica.node().status())
+                .filter(status -> status.term() == 0 && status.lastIndex() == 0)
+                .isPresent();
+    }
+
+    /** Makes the next tick retry. */
+    void retrySoon() {
+        ticks = 0;
+    }
+
+    /** What the peers have said under an earlier roster no longer counts. */
+    void forgetResponses() {
+        for (Name name : names()) {
+            name.heard.clear();
+            name.settled = null;
+        }
+        retrySoon();
+    }
+
+    /** Whether a peer has stored the same group as this host under each name, whatever their members are by now. */
+    boolean isSyncedWith(NodeId peer) {
+        return names().stream()
+                .allMatch(name -> name.heard.containsKey(peer)
+                        && name.heard.get(peer).incarnation().isSameGroup(name.known));
     }
 
     /** Notes what the replicas have applied, and retries what has not succeeded. */
@@ -295,6 +342,12 @@ public final class GroupCatalog {
         Set<NodeId> peers = retries ? host.peers() : Set.of();
         boolean hasSamePeers = !retries || peers.equals(lastPeers);
         lastPeers = retries ? Set.copyOf(peers) : lastPeers;
+        if (!hasSamePeers) {
+            hosts.peersChanged(peers);
+        }
+        if (retries) {
+            hosts.round(peers);
+        }
         for (Name name : List.copyOf(names.values())) {
             if (name.settled == name.known && hasSamePeers && !(retries && hasOtherMembers(name))) {
                 continue;
@@ -307,8 +360,7 @@ public final class GroupCatalog {
             }
             boolean isAgreed = retries;
             for (NodeId peer : peers) {
-                CatalogEntry heard = name.heard.get(peer);
-                if (heard == null || !heard.incarnation().equals(name.saved.incarnation())) {
+                if (!name.isAgreedBy(peer)) {
                     send(peer, name, true);
                     isAgreed = false;
                 }
@@ -333,7 +385,8 @@ public final class GroupCatalog {
                 && name.work.isDone()
                 && !name.isStopping
                 && !name.hasLeftovers
-                && name.known.moves().isEmpty()
+                && !name.isForgotten
+                && !leaderSteps.areDue(name)
                 && name.known.equals(name.saved.incarnation());
     }
 
@@ -346,38 +399,26 @@ public final class GroupCatalog {
             name.applied = applied;
             name.known = name.known.withMembers(applied);
         }
-        if (!name.known.moves().isEmpty()) {
-            move(name, replica.node());
+        if (leaderSteps.areDue(name) && leaderSteps.take(name, replica.node())) {
+            broadcast(message(name, false, name.learners));
         }
-    }
-
-    private void move(Name name, RaftNode node) {
-        NodeStatus status = node.status();
-        if (status.role() != Role.LEADER) {
-            return;
-        }
-        // In turns, so that a move to a host that is down holds up no other.
-        Move move = name.known.moves().get((int) (ticks % name.known.moves().size()));
-        if (name.change.isDone() && !move.isOver(node.members())) {
-            name.change = node.submit(new ClientRequest.ChangeMembership(move.nextStep(node.members())));
-        }
-        name.lastIndex = status.lastIndex();
-        name.learners = status.progress().stream()
-                .filter(member -> !member.voter() && member.silentMillis() < MAX_SILENT_MILLIS)
-                .collect(Collectors.toMap(MemberProgress::id, MemberProgress::matchIndex));
-        name.reports++;
-        broadcast(message(name, false, name.learners));
     }
 
     /** Takes each step that is due. */
     void advance(Name name) {
         name.settled = null;
+        if (name.isForgotten
+                && !isQuorum(name.heard.keySet())
+                && !responded(name).containsAll(roster().members())) {
+            return;
+        }
+        name.isForgotten = false;
         try {
             if (name.work.isDone()) {
                 reconcile(name);
             }
             Incarnation saved = name.saved.incarnation();
-            if (name.work.isDone() && name.known.equals(saved) && isConfirmed(name)) {
+            if (name.work.isDone() && name.known.equals(saved) && confirmations.isConfirmed(name)) {
                 name.known = saved.phase() == Phase.CREATING
                         ? saved.in(Phase.ACTIVE)
                         : Incarnation.tombstone(saved.number());
@@ -386,44 +427,6 @@ public final class GroupCatalog {
         } catch (StorageException failure) {
             host.failed(name.group, failure);
         }
-    }
-
-    private boolean isConfirmed(Name name) {
-        Phase phase = name.known.phase();
-        return phase == Phase.CREATING ? isPromised(name) : phase == Phase.DELETING && isStopped(name);
-    }
-
-    private boolean isPromised(Name name) {
-        Set<NodeId> promised = entries(name, other -> other.isLive() && other.isSameGroup(name.known))
-                .keySet();
-        return promised.containsAll(name.known.initial().voters()) && isMajority(promised, listed);
-    }
-
-    /**
-     * The committed members that this host knows may be outdated. But any change of them needs a majority of their voters, so one of the hosts
-     * that have stopped reports it, and so on up to the latest.
-     */
-    private boolean isStopped(Name name) {
-        Map<NodeId, CatalogEntry> stopped =
-                entries(name, other -> other.number() == name.known.number() && other.phase() == Phase.DELETING);
-        Configuration committed = name.known.members();
-        return isMajority(stopped.keySet(), listed)
-                && Stream.concat(Stream.of(committed), stopped.values().stream().map(CatalogEntry::lastMembers))
-                        .filter(members ->
-                                members.removed().size() >= committed.removed().size())
-                        .flatMap(members -> Stream.of(members.voters(), members.outgoingVoters()))
-                        .allMatch(voters -> voters.isEmpty() || isMajority(stopped.keySet(), voters));
-    }
-
-    private Map<NodeId, CatalogEntry> entries(Name name, Predicate<Incarnation> test) {
-        Map<NodeId, CatalogEntry> entries = new TreeMap<>(name.heard);
-        entries.put(self, name.saved);
-        entries.values().removeIf(entry -> !test.test(entry.incarnation()));
-        return entries;
-    }
-
-    static boolean isMajority(Set<NodeId> hosts, Collection<NodeId> of) {
-        return 2 * of.stream().map(Incarnation::hostOf).filter(hosts::contains).count() > of.size();
     }
 
     /** Stores what is known. A replica stops before its entry says so, and its data goes after that and before the next one is assigned. */
@@ -440,7 +443,7 @@ public final class GroupCatalog {
         } else if (name.hasLeftovers) {
             then(name, host.erase(name.group), erased -> name.hasLeftovers = false);
         } else if (saved.replica().isPresent()) {
-            save(name, new CatalogEntry(name.known, saved.replica(), saved.joins(), Configuration.EMPTY));
+            save(name, new CatalogEntry(name.known, saved.replica(), saved.joins(), name.rivalMembers()));
         } else {
             assign(name);
         }
@@ -455,8 +458,11 @@ public final class GroupCatalog {
                 && (isAutomatic || !known.isListed() || known.memberOn(self).isPresent());
     }
 
-    /** Whether an empty replica waits to bootstrap a group that has added it as a learner. Only one that joins can catch up. */
+    /** Whether an empty replica waits to bootstrap a group that has added it as a learner, or knows it with a lost disk. It can only join. */
     private boolean waitsInVain(Name name) {
+        if (name.saved.usesMemberList() && roster().isLost(self)) {
+            return runsWithoutData(name);
+        }
         return name.saved.usesMemberList()
                 && name.known.members().isLearner(self)
                 && host.running(name.group)
@@ -468,11 +474,11 @@ public final class GroupCatalog {
     private void assign(Name name) {
         Incarnation known = name.known;
         Incarnation before = name.saved.incarnation();
-        Optional<NodeId> member = known.memberOn(self).filter(any -> known.phase() == Phase.ACTIVE);
+        Optional<NodeId> member =
+                known.memberOn(self).filter(id -> known.phase() == Phase.ACTIVE && !roster().isLost(id));
         boolean joins = member.filter(known.members()::isLearner).isPresent();
         // Only from its own promise: a voter without one has lost its disk, and with it its votes.
-        boolean bootstraps = member.equals(Optional.of(self))
-                && known.initial().isVoter(self)
+        boolean bootstraps = member.filter(known.initial()::isVoter).isPresent()
                 && before.phase() == Phase.CREATING
                 && before.isSameGroup(known);
         if (joins || bootstraps) {
@@ -538,20 +544,27 @@ public final class GroupCatalog {
         host.send(to, message(name, wantsResponse, Map.of()));
     }
 
-    private static byte[] message(Name name, boolean wantsResponse, Map<NodeId, Long> learners) {
-        return new CatalogMessage(name.group, wantsResponse, name.saved, name.lastIndex, learners).encode();
+    private byte[] message(Name name, boolean wantsResponse, Map<NodeId, Long> learners) {
+        return new CatalogMessage(
+                        name.group,
+                        wantsResponse,
+                        name.saved,
+                        name.lastIndex,
+                        learners,
+                        OptionalLong.of(hosts.digest()))
+                .encode();
     }
 
     /** This host, and those that have responded about a name. */
     Set<NodeId> responded(Name name) {
-        Set<NodeId> hosts = new HashSet<>(name.heard.keySet());
-        hosts.add(self);
-        return hosts;
+        Set<NodeId> responded = new TreeSet<>(name.heard.keySet());
+        responded.add(self);
+        return responded;
     }
 
     /** Forgets a name that was only asked about. */
     void forgetIfUnused(Name name) {
-        if (name.known.equals(Incarnation.NONE)) {
+        if (name.known.equals(Incarnation.NONE) && !name.isForgotten) {
             names.remove(name.group);
         }
     }

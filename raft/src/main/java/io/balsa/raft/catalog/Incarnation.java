@@ -4,11 +4,14 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -95,8 +98,47 @@ public record Incarnation(
                 && properties.equals(other.properties);
     }
 
+    /** Oldest first. A host has several while it replaces a lost one. */
+    List<NodeId> membersOn(NodeId host) {
+        return members.members().stream().filter(id -> hostOf(id).equals(host)).toList();
+    }
+
     Optional<NodeId> memberOn(NodeId host) {
-        return members.members().stream().filter(id -> hostOf(id).equals(host)).findFirst();
+        return membersOn(host).stream().max(Comparator.naturalOrder());
+    }
+
+    /** The latest that are known, or else the initial ones. */
+    List<NodeId> voters() {
+        return (members.isEmpty() ? initial : members).voters();
+    }
+
+    Set<NodeId> initialHosts() {
+        return initial.voters().stream().map(Incarnation::hostOf).collect(Collectors.toSet());
+    }
+
+    /** The hosts that have or are getting a member. */
+    Set<NodeId> hosts() {
+        return Stream.of(
+                        voters(),
+                        members.learners(),
+                        moves.stream().map(Move::joining).toList())
+                .flatMap(List::stream)
+                .map(Incarnation::hostOf)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether a move adds or replaces this member. */
+    boolean isMoving(NodeId member) {
+        return moves.stream()
+                .anyMatch(
+                        move -> move.joining().equals(member) || move.leaving().equals(Optional.of(member)));
+    }
+
+    /** The properties that the application has given. */
+    public Map<String, String> givenProperties() {
+        Map<String, String> given = new TreeMap<>(properties);
+        given.remove(Restore.PROPERTY);
+        return Collections.unmodifiableMap(given);
     }
 
     Incarnation in(Phase next) {

@@ -1,12 +1,15 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,9 +17,13 @@ import java.util.stream.Stream;
 
 /** The files of each group in the data directory of a host: its entry in the catalog, and the directory of its replica. Thread-safe. */
 public final class GroupFiles {
+    private static final Log LOG = Log.of(GroupFiles.class);
     private static final String HEADER = "balsa-catalog 1";
     private static final String ENTRY = ".group";
     private static final String CATALOG = "catalog";
+    private static final String ROSTER = "hosts";
+    private static final String ROSTER_HEADER = "balsa-hosts 1";
+    private static final String RESTORES = "restores";
 
     private final Path directory;
     private final Path catalog;
@@ -74,35 +81,129 @@ public final class GroupFiles {
         }
     }
 
-    /** The entries of the catalog, by group. */
+    /** The entries of the catalog, by group. A corrupt one of a group without data here has no bytes, since the other hosts have it too. */
     public Map<String, byte[]> entries() {
         Map<String, byte[]> entries = new TreeMap<>();
-        for (String name : namesIn(catalog)) {
-            if (name.endsWith(ENTRY)) {
-                entries.put(name.substring(0, name.length() - ENTRY.length()), read(catalog.resolve(name)));
+        for (String group : groupsIn(catalog)) {
+            try {
+                entries.put(group, read(catalog.resolve(group + ENTRY)));
+            } catch (StorageException corrupt) {
+                if (logs.has(group) || Files.exists(directoryOf(group))) {
+                    throw new StorageException(
+                            corrupt.getMessage() + "; if it stays unreadable, see `balsa host replace`", corrupt);
+                }
+                LOG.warn("{}; this host gets the entry from the others", corrupt.getMessage());
+                entries.put(group, new byte[0]);
             }
         }
         return entries;
+    }
+
+    private static List<String> groupsIn(Path parent) {
+        return namesIn(parent).stream()
+                .filter(name -> name.endsWith(ENTRY))
+                .map(name -> name.substring(0, name.length() - ENTRY.length()))
+                .toList();
+    }
+
+    /** The entry of a group in the data directory of a stopped host. */
+    public static Optional<byte[]> entryIn(Path directory, String group) {
+        return Optional.of(directory.resolve(CATALOG).resolve(group + ENTRY))
+                .filter(Files::exists)
+                .map(GroupFiles::read);
     }
 
     private static byte[] read(Path file) {
         try {
             return Base64.getDecoder().decode(String.join("", LinesFile.read(file, HEADER)));
         } catch (IOException | IllegalArgumentException e) {
-            throw new StorageException(
-                    "can't read " + file + ": " + e.getMessage()
-                            + "; if it stays unreadable, move this host's replicas to another host",
-                    e);
+            throw new StorageException("can't read " + file + ": " + e.getMessage(), e);
         }
     }
 
     /** Replaces an entry, atomically and durably. */
     public void save(String group, byte[] entry) {
-        Path file = catalog.resolve(group + ENTRY);
+        write(
+                catalog.resolve(group + ENTRY),
+                HEADER,
+                List.of(Base64.getEncoder().encodeToString(entry)));
+    }
+
+    private static void write(Path file, String header, List<String> lines) {
         try {
-            LinesFile.write(file, HEADER, List.of(Base64.getEncoder().encodeToString(entry)), Syncer.DISK);
+            LinesFile.write(file, header, lines, Syncer.DISK);
         } catch (IOException e) {
             throw DurableFiles.writeFailure("write", file, e);
+        }
+    }
+
+    /** The lines of the roster in a host's data directory; empty if it has none. */
+    public static Optional<List<String>> rosterIn(Path directory) {
+        Path file = directory.resolve(ROSTER);
+        try {
+            return Files.exists(file) ? Optional.of(LinesFile.read(file, ROSTER_HEADER)) : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StorageException("can't read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Replaces the roster, atomically and durably. */
+    public void saveRoster(List<String> lines) {
+        write(directory.resolve(ROSTER), ROSTER_HEADER, lines);
+    }
+
+    /** Where restored data waits until the hosts have given it the name of its group. */
+    public static Path restoredIn(Path directory, String group) {
+        return GroupLayout.directoryOf(directory.resolve(RESTORES), group);
+    }
+
+    /** Leaves the order for the data in {@link #restoredIn}, which must be complete. */
+    public static void orderRestore(Path directory, String group, byte[] order) {
+        write(
+                directory.resolve(RESTORES).resolve(group + ENTRY),
+                HEADER,
+                List.of(Base64.getEncoder().encodeToString(order)));
+    }
+
+    /** The orders to restore, by group. */
+    public Map<String, byte[]> restores() {
+        Path restores = directory.resolve(RESTORES);
+        Map<String, byte[]> orders = new TreeMap<>();
+        if (Files.exists(restores)) {
+            groupsIn(restores).forEach(group -> orders.put(group, read(restores.resolve(group + ENTRY))));
+        }
+        return orders;
+    }
+
+    public boolean hasRestored(String group) {
+        return Files.exists(restoredIn(directory, group));
+    }
+
+    /** Makes the restored data that of the replica, unless it is already. */
+    public void useRestored(String group) {
+        try {
+            if (hasRestored(group)) {
+                Files.move(restoredIn(directory, group), directoryOf(group), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.forceDirectory(directory);
+                DurableFiles.forceDirectory(directory.resolve(RESTORES));
+            }
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("create", directoryOf(group), e);
+        }
+    }
+
+    /** Deletes an order that has been carried out or cancelled. */
+    public void forgetRestore(String group) {
+        forgetRestore(directory, group);
+    }
+
+    /** The same in the data directory of a stopped host. */
+    public static void forgetRestore(Path directory, String group) {
+        Path file = directory.resolve(RESTORES).resolve(group + ENTRY);
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("delete", file, e);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class CatalogEntryFuzzTest {
 
     @Test
     void aCorruptMessageIsReadOrRejected() {
-        CatalogMessage message = new CatalogMessage("a", true, ENTRY, 7, Map.of(N1, 5L));
+        CatalogMessage message = new CatalogMessage("a", true, ENTRY, 7, Map.of(N1, 5L), OptionalLong.of(9));
         assertThat(CatalogMessage.decode(message.encode())).isEqualTo(message);
         fuzz(message.encode(), CatalogMessage::decode);
     }

@@ -1,5 +1,6 @@
 package io.balsa.simulation;
 
+import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -16,17 +17,20 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Simulates five hosts on which groups are created, moved and deleted, while hosts crash and the network loses, repeats and partitions. Clients
+ * Simulates three hosts that grow to five. Groups are created, moved and deleted, and hosts are drained, removed and added again, while they
+ * crash or lose their disks, and the network loses, repeats and partitions. Clients
  * send commands to every replica, and each name must have one history. At the end all hosts must agree, and deleting must leave no data.
  */
 public final class SimulatedGroups {
     static final List<NodeId> IDS =
             Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
 
+    private static final List<NodeId> FIRST = IDS.subList(0, 3);
     private static final List<String> NAMES = List.of("a", "b");
     private static final long MILLI = 1_000_000;
     private static final long CHAOS_NANOS = 30_000 * MILLI;
@@ -37,6 +41,10 @@ public final class SimulatedGroups {
     private final Map<NodeId, SimulatedHost> hosts = new TreeMap<>();
     private final Map<String, NameHistory> histories = new TreeMap<>();
     private final Set<NodeId> partitioned = new HashSet<>();
+
+    /** The hosts whose disks were lost at some time. */
+    private final Set<NodeId> wiped = new TreeSet<>();
+
     private int lossPercent;
     private long succeededCalls;
 
@@ -110,7 +118,8 @@ public final class SimulatedGroups {
         world = new World(seed, new Trace(0, Optional.empty()));
         random = world.random("groups");
         lossPercent = random.nextInt(10);
-        IDS.forEach(id -> hosts.put(id, new SimulatedHost(this, world, id)));
+        // The lists of the first three are never edited, so a majority of theirs and one of all five need not overlap.
+        IDS.forEach(id -> hosts.put(id, new SimulatedHost(this, world, id, FIRST.contains(id) ? FIRST : IDS)));
         NAMES.forEach(name -> histories.put(name, new NameHistory(name)));
     }
 
@@ -141,7 +150,11 @@ public final class SimulatedGroups {
     }
 
     private void play() {
-        hosts.values().forEach(SimulatedHost::start);
+        (random.nextBoolean() ? FIRST : IDS).forEach(id -> hosts.get(id).start());
+        if (random.nextBoolean()) {
+            partitioned.addAll(List.of(any(FIRST), any(FIRST)));
+        }
+        repeat(CHAOS_NANOS, random.nextInt(2_000, 30_000), this::changeHosts);
         repeat(Long.MAX_VALUE, 300, this::propose);
         repeat(CHAOS_NANOS, 1_500, this::call);
         repeat(CHAOS_NANOS, random.nextInt(1_000, 4_000), this::fault);
@@ -155,24 +168,42 @@ public final class SimulatedGroups {
         });
         // Longer than the timeout of the calls in flight.
         world.runUntil(CHAOS_NANOS + 6_000 * MILLI);
-        world.demand(SETTLING, this::haveConverged, "the hosts did not agree on where the replicas are");
         SimulatedHost.Server first = hosts.get(IDS.get(0)).server().orElseThrow();
+        // Each call also makes a drained or removed host active, and the leaders go on if it times out.
+        repeat(world.nowNanos() + 3_000 * MILLI, 1_000, () -> wiped.forEach(id -> count(replace(first, id, id))));
+        world.runUntil(world.nowNanos() + 9_000 * MILLI);
+        for (NameHistory history : histories.values()) {
+            if (hasLostMajority(history.name, first)) {
+                awaitDeletion(history, first);
+            }
+        }
+        world.demand(SETTLING, this::haveConverged, "the hosts did not agree on where the replicas are");
         for (String name : first.catalog.placement().keySet()) {
             Set<List<Long>> results = histories.get(name).results;
             int before = results.size();
             world.demand(SETTLING, () -> results.size() > before, "group " + name + " did not commit");
         }
-        for (NameHistory history : histories.values()) {
-            CompletableFuture<Void> deleted = history.delete(first);
-            world.demand(
-                    SETTLING,
-                    () -> deleted.isDone() && !deleted.isCompletedExceptionally(),
-                    "group " + history.name + " was not deleted");
-        }
+        histories.values().forEach(history -> awaitDeletion(history, first));
         world.demand(
                 SETTLING,
                 () -> hosts.values().stream().allMatch(host -> host.withData().isEmpty()),
                 "the data of deleted groups was not erased");
+    }
+
+    /** A group of three or more voters must get its replica back. A smaller one may have been promoting the lost replica. */
+    private boolean hasLostMajority(String name, SimulatedHost.Server server) {
+        return HostsView.of(server.catalog).groups().stream()
+                .filter(group -> group.name().equals(name) && group.voters().size() < 3)
+                .anyMatch(group -> wiped.stream()
+                        .anyMatch(id -> server.catalog.placement().get(name).contains(id.value())));
+    }
+
+    private void awaitDeletion(NameHistory history, SimulatedHost.Server server) {
+        CompletableFuture<Void> deleted = history.delete(server);
+        world.demand(
+                SETTLING,
+                () -> deleted.isDone() && !deleted.isCompletedExceptionally(),
+                "group " + history.name + " was not deleted");
     }
 
     private boolean haveConverged() {
@@ -182,7 +213,10 @@ public final class SimulatedGroups {
                         .add(host.id.value())));
         return hosts.values().stream()
                 .allMatch(
-                        host -> host.server().orElseThrow().catalog.placement().equals(actual));
+                        host -> host.server().orElseThrow().catalog.placement().equals(actual)
+                                && HostsView.of(host.server().orElseThrow().catalog)
+                                        .problems()
+                                        .isEmpty());
     }
 
     private void repeat(long untilNanos, int maxMillis, Runnable action) {
@@ -210,9 +244,7 @@ public final class SimulatedGroups {
         int kind = random.nextInt(10);
         // Often several at once, which compete.
         for (int calls = kind < 2 ? 1 : random.nextInt(1, 4); calls > 0; calls--) {
-            hosts.get(any(IDS)).server().ifPresent(server -> {
-                CompletableFuture<?> unused = call(server, name, kind).thenRun(() -> succeededCalls++);
-            });
+            hosts.get(any(IDS)).server().ifPresent(server -> count(call(server, name, kind)));
         }
     }
 
@@ -233,6 +265,45 @@ public final class SimulatedGroups {
         return server.calls.move(name, from, any(others.isEmpty() ? IDS : others), (index, last) -> {});
     }
 
+    private void count(CompletableFuture<Void> call) {
+        CompletableFuture<?> unused = call.thenRun(() -> succeededCalls++);
+    }
+
+    private static CompletableFuture<Void> replace(SimulatedHost.Server server, NodeId host, NodeId successor) {
+        return server.hostCalls.replace(host, successor, (moved, total) -> {});
+    }
+
+    /** One host may lose its disk, again and again. Two others are never removed, so a quorum of hosts is left. */
+    private void changeHosts() {
+        NodeId host = any(IDS.subList(2, IDS.size()));
+        int kind = random.nextInt(8);
+        if (kind < 2) {
+            loseDisk(hosts.get(wiped.stream().findFirst().orElse(host)));
+            return;
+        }
+        hosts.get(any(IDS)).server().ifPresent(server -> {
+            switch (kind) {
+                case 2 -> count(server.hostCalls.remove(host, (moved, total) -> {}));
+                case 3 -> count(replace(server, host, any(IDS)));
+                case 4 -> count(server.hostCalls.add(host, host + ":7000"));
+                default -> wiped.forEach(id -> count(replace(server, id, id)));
+            }
+        });
+    }
+
+    private void loseDisk(SimulatedHost host) {
+        wiped.add(host.id);
+        host.loseDisk();
+        host.start();
+    }
+
+    /** The other running hosts on the same side of the partition. */
+    Stream<SimulatedHost> reachedBy(NodeId id) {
+        return hosts.values().stream()
+                .filter(host -> !host.id.equals(id) && host.server().isPresent())
+                .filter(host -> partitioned.contains(id) == partitioned.contains(host.id));
+    }
+
     private void fault() {
         SimulatedHost host = hosts.get(any(IDS));
         switch (random.nextInt(7)) {
@@ -251,7 +322,13 @@ public final class SimulatedGroups {
     /** Carries a message to the process that runs on a host when it arrives, or loses it. */
     void carry(NodeId from, NodeId to, boolean mayRepeat, Consumer<SimulatedHost.Server> delivery) {
         if (partitioned.contains(from) == partitioned.contains(to) && random.nextInt(100) >= lossPercent) {
-            Runnable arrival = () -> hosts.get(to).server().ifPresent(server -> server.run(delivery));
+            SimulatedHost sender = hosts.get(from);
+            SimulatedHost receiver = hosts.get(to);
+            BooleanSupplier isConnected = () -> sender.accepts(receiver) && receiver.accepts(sender);
+            boolean wasConnected = isConnected.getAsBoolean();
+            Runnable arrival = () -> receiver.server()
+                    .filter(server -> wasConnected && isConnected.getAsBoolean())
+                    .ifPresent(server -> server.run(delivery));
             world.after(random.nextLong(random.nextInt(50) == 0 ? 300 * MILLI : 20 * MILLI), arrival);
             if (mayRepeat && random.nextInt(100) < lossPercent) {
                 world.after(random.nextLong(8_000 * MILLI), arrival);

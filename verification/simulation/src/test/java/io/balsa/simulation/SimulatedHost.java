@@ -4,7 +4,9 @@ import io.balsa.raft.catalog.CatalogCalls;
 import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
+import io.balsa.raft.catalog.HostCalls;
 import io.balsa.raft.catalog.Incarnation;
+import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
@@ -17,6 +19,7 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.Transport;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +30,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** One machine of {@link SimulatedGroups}: its disk, and a process with Balsa's catalog and a whole node per replica. */
 final class SimulatedHost {
     private static final long MILLI = 1_000_000;
+    private static final String FIRST_DISK = "00";
 
     final NodeId id;
 
@@ -40,6 +45,13 @@ final class SimulatedHost {
     private final SimulatedClock clock;
     private final Map<String, byte[]> entries = new TreeMap<>();
     private final Map<String, Data> data = new TreeMap<>();
+    private final Set<NodeId> listed;
+
+    /** The disks that this host accepts, besides the first one of each peer. */
+    private final Map<NodeId, String> admitted = new TreeMap<>();
+
+    private Optional<Roster> roster = Optional.empty();
+    private String disk = FIRST_DISK;
     private Server server;
     private int writesUntilCrash;
 
@@ -47,7 +59,8 @@ final class SimulatedHost {
     private record Data(
             String owner, MemoryLogStorage log, MemoryHardStateStorage votes, MemorySnapshotStorage snapshots) {}
 
-    SimulatedHost(SimulatedGroups cluster, World world, NodeId id) {
+    SimulatedHost(SimulatedGroups cluster, World world, NodeId id, List<NodeId> listed) {
+        this.listed = Set.copyOf(listed);
         this.cluster = cluster;
         this.world = world;
         this.id = id;
@@ -75,6 +88,21 @@ final class SimulatedHost {
     void crash() {
         server = null;
         writesUntilCrash = 0;
+    }
+
+    void loseDisk() {
+        crash();
+        entries.clear();
+        data.clear();
+        admitted.clear();
+        roster = Optional.empty();
+        disk = HexFormat.of().toHexDigits(random.nextLong());
+    }
+
+    /** Like the handshake. A new disk knows no peer, and accepts any. */
+    boolean accepts(SimulatedHost peer) {
+        return (roster.isEmpty() && !disk.equals(FIRST_DISK))
+                || admitted.getOrDefault(peer.id, FIRST_DISK).equals(peer.disk);
     }
 
     /** @param writes 0 for never */
@@ -123,8 +151,9 @@ final class SimulatedHost {
     final class Server implements CatalogHost, VirtualDuty.Host {
         final Map<String, Replica> replicas = new TreeMap<>();
         final GroupCatalog catalog = new GroupCatalog(
-                id, Set.copyOf(SimulatedGroups.IDS), true, this, Map.copyOf(entries), List.copyOf(data.keySet()));
+                id, listed, false, true, this, roster, Map.copyOf(entries), List.copyOf(data.keySet()));
         final CatalogCalls calls = new CatalogCalls(catalog, Duration.ofSeconds(5));
+        final HostCalls hostCalls = new HostCalls(catalog, Duration.ofSeconds(5));
 
         /** Runs an action unless the process has crashed, which it may do in the middle. */
         void run(Consumer<Server> action) {
@@ -145,6 +174,7 @@ final class SimulatedHost {
                     () -> run(same -> {
                         catalog.tick();
                         calls.tick();
+                        hostCalls.tick();
                         tick();
                     }));
         }
@@ -204,9 +234,48 @@ final class SimulatedHost {
 
         @Override
         public Set<NodeId> peers() {
-            Set<NodeId> peers = new TreeSet<>(SimulatedGroups.IDS);
-            peers.remove(id);
-            return peers;
+            return cluster.reachedBy(id)
+                    .filter(peer -> accepts(peer) && peer.accepts(SimulatedHost.this))
+                    .map(peer -> peer.id)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+
+        @Override
+        public Set<NodeId> reachable() {
+            return peers();
+        }
+
+        @Override
+        public void connect(NodeId host, String address) {
+            // Only faults keep hosts apart.
+        }
+
+        @Override
+        public void forget(NodeId host) {
+            // Nothing is dialed.
+        }
+
+        @Override
+        public String disk() {
+            return disk;
+        }
+
+        @Override
+        public boolean isRejected() {
+            return cluster.reachedBy(id).anyMatch(peer -> accepts(peer) && !peer.accepts(SimulatedHost.this));
+        }
+
+        @Override
+        public Optional<String> rejectedDiskOf(NodeId host) {
+            return cluster.reachedBy(id)
+                    .filter(peer -> peer.id.equals(host) && !accepts(peer))
+                    .map(peer -> peer.disk)
+                    .findFirst();
+        }
+
+        @Override
+        public void admit(NodeId host, String itsDisk) {
+            admitted.put(host, itsDisk);
         }
 
         @Override
@@ -223,6 +292,13 @@ final class SimulatedHost {
         public void save(String group, byte[] entry) {
             crashIfDue();
             entries.put(group, entry);
+            crashIfDue();
+        }
+
+        @Override
+        public void save(Roster next) {
+            crashIfDue();
+            roster = Optional.of(next);
             crashIfDue();
         }
 

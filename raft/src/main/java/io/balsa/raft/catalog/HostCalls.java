@@ -1,0 +1,402 @@
+package io.balsa.raft.catalog;
+
+import io.balsa.raft.client.BusyException;
+import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.StorageException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Adds, drains, replaces and removes hosts. A call changes nothing until a quorum has responded and each replica has a place to go. It then
+ * records its intent in the {@link Roster} and as moves, and waits for the leaders. Thread-safe. Futures complete with the catalog's lock held.
+ */
+public final class HostCalls {
+    private static final int MAX_CALLS = 64;
+
+    /** Each one is a sync, with the lock held. */
+    private static final int MAX_MOVES_PER_TICK = 16;
+
+    private static final int MAX_NAMED_GROUPS = 10;
+
+    /** How long a host that has just opened waits for its connections, before it believes that another is down. */
+    private static final int CONNECT_TICKS = 10;
+
+    /** Hears how many replicas are in place. Called with the catalog's lock held. */
+    public interface Progress {
+        void moved(int replicas, int total);
+    }
+
+    private final GroupCatalog catalog;
+    private final long timeoutTicks;
+    private final List<Call> calls = new ArrayList<>();
+    private boolean isClosed;
+
+    public HostCalls(GroupCatalog catalog, Duration timeout) {
+        this.catalog = catalog;
+        this.timeoutTicks = timeout.toMillis() / GroupCatalog.TICK_MILLIS + 1;
+    }
+
+    private abstract class Call {
+        final NodeId host;
+        final String what;
+        final CompletableFuture<Void> result = new CompletableFuture<>();
+        long ticksLeft = timeoutTicks;
+        boolean hasBegun;
+
+        /** What the call waits for. */
+        String obstacle = "it has not begun";
+
+        private final Progress progress;
+        private int total;
+        private int left = -1;
+        private long reports;
+
+        Call(String verb, NodeId host, Progress progress) {
+            this.host = host;
+            this.what = verb + " host " + host;
+            this.progress = progress;
+        }
+
+        /** Records the intent, or returns false to wait. */
+        abstract boolean begin();
+
+        abstract boolean hasSucceeded();
+
+        Roster.Host entry() {
+            return catalog.roster().host(host);
+        }
+
+        void change(Roster.Host next) {
+            if (next.generation() > 0
+                    && Move.nextReplicaOn(host, 1, Configuration.EMPTY).isEmpty()) {
+                throw failure("its name has more than 50 characters; replace it by a host with another name");
+            }
+            catalog.hosts.change(catalog.roster().with(host, next));
+        }
+
+        RequestException failure(String why) {
+            return hasBegun
+                    ? new OutcomeUnknownException(
+                            "the call to " + what + " has not finished: " + why + ". Repeat the call to continue")
+                    : new NotAppliedException("can't " + what + ": " + why);
+        }
+
+        boolean require(boolean holds, String otherwise) {
+            if (!holds) {
+                obstacle = otherwise;
+            }
+            return holds;
+        }
+
+        boolean isKnown() {
+            return require(
+                    catalog.roster().hosts().containsKey(host)
+                            || !catalog.namesOn(host).isEmpty(),
+                    "there is no such host among " + catalog.roster().members());
+        }
+
+        /** A host of an earlier version would not follow the change. */
+        boolean havePeersResponded() {
+            Set<NodeId> silent = new TreeSet<>(catalog.host.peers());
+            silent.removeAll(catalog.hosts.agreeing());
+            return require(!catalog.hosts.isRejected(), HostsView.whyRejected(catalog.self))
+                    && require(
+                            silent.isEmpty(),
+                            silent + " do not respond, must be upgraded, or belong to another cluster");
+        }
+
+        boolean hasQuorum() {
+            Set<NodeId> agreeing = catalog.hosts.agreeing();
+            return havePeersResponded() && require(catalog.isQuorum(agreeing), catalog.whyNoQuorum(agreeing));
+        }
+
+        boolean isUp(NodeId name) {
+            return require(
+                    catalog.hosts.agreeing().contains(name),
+                    "host " + name + " does not respond; start it, with eachGroup(…) and a list of the other hosts");
+        }
+
+        /** Reports the progress, which restarts the timeout. Returns whether no group is left. */
+        boolean await(List<Name> groups) {
+            // Any report of a learner counts, since its index does not advance while a snapshot is sent.
+            long reportsNow = groups.stream()
+                    .filter(name ->
+                            name.known.moves().stream().map(Move::joining).anyMatch(name.learners::containsKey))
+                    .mapToLong(name -> name.reports)
+                    .sum();
+            if (groups.size() != left || reportsNow != reports) {
+                ticksLeft = timeoutTicks;
+                reports = reportsNow;
+            }
+            if (groups.size() != left) {
+                left = groups.size();
+                total = Math.max(total, left);
+                progress.moved(total - left, total);
+            }
+            if (left > 0 && groups.stream().allMatch(HostCalls.this::hasLostMajority)) {
+                throw failure(describe(groups) + " have lost their majority; delete them, or see `balsa recover`");
+            }
+            return require(left == 0, describe(groups) + " make no progress; `balsa status` shows what they lack");
+        }
+    }
+
+    private boolean hasLostMajority(Name name) {
+        List<NodeId> voters = name.known.voters();
+        return 2 * voters.stream().filter(voter -> catalog.isLost(name, voter)).count() >= voters.size();
+    }
+
+    private static String describe(List<Name> groups) {
+        return "the groups "
+                + groups.stream()
+                        .limit(MAX_NAMED_GROUPS)
+                        .map(name -> name.group)
+                        .toList()
+                + (groups.size() > MAX_NAMED_GROUPS ? " and " + (groups.size() - MAX_NAMED_GROUPS) + " more" : "");
+    }
+
+    /** Makes a running host active, with the data directory that it has now. */
+    private final class Admission extends Call {
+        /** Empty to replace the disk of a known host. */
+        private final Optional<String> address;
+
+        Admission(NodeId host, Optional<String> address, Progress progress) {
+            super(address.isPresent() ? "add" : "replace", host, progress);
+            this.address = address;
+        }
+
+        @Override
+        boolean begin() {
+            if (!catalog.hosts.agreeing().contains(host)) {
+                catalog.host.connect(host, address.orElse(entry().address()));
+            }
+            Optional<String> disk = catalog.host.rejectedDiskOf(host).filter(other -> !other.equals(entry().disk()));
+            if (!hasQuorum() || (disk.isEmpty() && !isUp(host))) {
+                return false;
+            } else if (disk.isPresent() && address.isPresent() && entry().isMember()) {
+                throw failure(HostsView.whyRejected(host));
+            }
+            change(disk.map(entry()::onDisk).orElse(entry()).in(Roster.State.ACTIVE));
+            return true;
+        }
+
+        @Override
+        boolean hasSucceeded() {
+            return isUp(host) && hasQuorum() && (address.isPresent() || await(lost()));
+        }
+
+        private List<Name> lost() {
+            return catalog.namesOn(host).stream()
+                    .filter(name -> name.known.membersOn(host).stream().anyMatch(id -> catalog.isLost(name, id)))
+                    .toList();
+        }
+    }
+
+    /** Moves all voters off a host. Their leaders remove its learners. */
+    private final class Evacuation extends Call {
+        private final Optional<NodeId> successor;
+        private final boolean removes;
+
+        Evacuation(String verb, NodeId host, Optional<NodeId> successor, boolean removes, Progress progress) {
+            super(verb, host, progress);
+            this.successor = successor;
+            this.removes = removes;
+        }
+
+        @Override
+        boolean begin() {
+            if (!hasQuorum()
+                    || !isKnown()
+                    || !successor.map(this::isUp).orElse(true)
+                    || !isSynced()
+                    || (removes && !leavesQuorum())) {
+                return false;
+            }
+            List<Name> stuck =
+                    unmoved().stream().filter(name -> targets(name).isEmpty()).toList();
+            if (!stuck.isEmpty()) {
+                throw failure(
+                        describe(stuck)
+                                + successor
+                                        .map(to -> " have a replica on " + to + " already, or that host is drained")
+                                        .orElse(
+                                                " have no other running host to move to; add a host, or remove those replicas"));
+            }
+            if (catalog.roster().takesReplicas(host)) {
+                change(entry().in(Roster.State.DRAINING));
+            }
+            return true;
+        }
+
+        /** Otherwise this host may not know all groups that are there. */
+        private boolean isSynced() {
+            return require(
+                    catalog.hosts.hasAllNames(),
+                    "the hosts don't agree on their groups yet; if two have created one name at once, delete it");
+        }
+
+        private boolean leavesQuorum() {
+            Set<NodeId> others = catalog.hosts.agreeing();
+            Set<NodeId> staying = catalog.roster().members();
+            others.remove(host);
+            staying.remove(host);
+            return require(
+                    catalog.isQuorum(others) || (!staying.isEmpty() && others.containsAll(staying)),
+                    "the remaining hosts would have no majority; remove those that are down first");
+        }
+
+        private Optional<NodeId> voter(Name name) {
+            return name.known.membersOn(host).stream()
+                    .filter(id -> name.known.members().isVoter(id) && !name.known.isMoving(id))
+                    .findFirst();
+        }
+
+        private List<Name> unmoved() {
+            return catalog.namesOn(host).stream()
+                    .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE
+                            && voter(name).isPresent())
+                    .toList();
+        }
+
+        private List<NodeId> targets(Name name) {
+            return successor.map(Set::of).orElseGet(catalog.hosts::agreeing).stream()
+                    .filter(to -> catalog.roster().takesReplicas(to)
+                            && !name.known.hosts().contains(to))
+                    .filter(to -> catalog.roster()
+                            .nextReplicaOn(to, name.known.members())
+                            .isPresent())
+                    .toList();
+        }
+
+        private void move(Name name) {
+            Roster roster = catalog.roster();
+            NodeId to = Collections.min(targets(name), Comparator.comparingInt(each -> catalog.namesOn(each)
+                    .size()));
+            NodeId joining = roster.nextReplicaOn(to, name.known.members()).orElseThrow();
+            name.known = name.known.with(new Move(joining, roster.host(to).address(), voter(name)));
+            catalog.advance(name);
+        }
+
+        @Override
+        boolean hasSucceeded() {
+            if (catalog.roster().takesReplicas(host)) {
+                throw failure("the host was added again");
+            } else if (!hasQuorum() || !isSynced()) {
+                return false;
+            }
+            unmoved().stream()
+                    .filter(name -> !targets(name).isEmpty())
+                    .limit(MAX_MOVES_PER_TICK)
+                    .forEach(this::move);
+            if (!await(catalog.namesOn(host))) {
+                return false;
+            }
+            boolean isDone = !removes || !entry().isMember();
+            if (!isDone && leavesQuorum()) {
+                change(entry().in(Roster.State.REMOVED));
+            }
+            return isDone;
+        }
+    }
+
+    public CompletableFuture<Void> add(NodeId host, String address) {
+        return start(new Admission(host, Optional.of(address), (moved, total) -> {}));
+    }
+
+    public CompletableFuture<Void> drain(NodeId host, Progress progress) {
+        return start(new Evacuation("drain", host, Optional.empty(), false, progress));
+    }
+
+    public CompletableFuture<Void> remove(NodeId host, Progress progress) {
+        return start(new Evacuation("remove", host, Optional.empty(), true, progress));
+    }
+
+    /** The successor may be the host itself, with a new data directory. */
+    public CompletableFuture<Void> replace(NodeId host, NodeId successor, Progress progress) {
+        return start(
+                host.equals(successor)
+                        ? new Admission(host, Optional.empty(), progress)
+                        : new Evacuation("replace", host, Optional.of(successor), true, progress));
+    }
+
+    /** Needs no quorum: the operator vouches that the data directory never runs again. */
+    public CompletableFuture<Void> abandon(NodeId name) {
+        return start(new Call("abandon", name, (moved, total) -> {}) {
+            @Override
+            boolean begin() {
+                boolean hasWaited = ticksLeft <= Math.max(1, timeoutTicks - CONNECT_TICKS);
+                if (!hasWaited || !havePeersResponded() || !isKnown()) {
+                    return false;
+                } else if (catalog.hosts.agreeing().contains(host)) {
+                    throw failure("it is running; remove it instead");
+                }
+                change(entry().onDisk("").in(Roster.State.REMOVED));
+                return true;
+            }
+
+            @Override
+            boolean hasSucceeded() {
+                return havePeersResponded();
+            }
+        });
+    }
+
+    private CompletableFuture<Void> start(Call call) {
+        synchronized (catalog) {
+            if (isClosed) {
+                return CompletableFuture.failedFuture(call.failure("node " + catalog.self + " is closed"));
+            } else if (calls.size() >= MAX_CALLS) {
+                return CompletableFuture.failedFuture(
+                        new BusyException(MAX_CALLS + " calls that change hosts are in flight"));
+            }
+            catalog.hosts.forgetReports();
+            calls.add(call);
+            return call.result;
+        }
+    }
+
+    /** Call this after each {@link GroupCatalog#tick}. */
+    public void tick() {
+        synchronized (catalog) {
+            for (Call call : List.copyOf(calls)) {
+                try {
+                    if (!call.hasBegun && call.begin()) {
+                        call.hasBegun = true;
+                        call.ticksLeft = timeoutTicks;
+                    }
+                    if (call.hasBegun && call.hasSucceeded()) {
+                        call.result.complete(null);
+                    } else if (--call.ticksLeft <= 0) {
+                        throw call.failure(call.obstacle);
+                    }
+                } catch (RequestException failure) {
+                    call.result.completeExceptionally(failure);
+                } catch (StorageException unsaved) {
+                    call.hasBegun = true;
+                    call.result.completeExceptionally(call.failure(unsaved.getMessage()));
+                }
+            }
+            calls.removeIf(call -> call.result.isDone());
+        }
+    }
+
+    /** Fails all calls, including later ones. */
+    public void close() {
+        synchronized (catalog) {
+            isClosed = true;
+            calls.forEach(
+                    call -> call.result.completeExceptionally(call.failure("node " + catalog.self + " is closed")));
+            calls.clear();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.balsa.raft.catalog;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The membership changes that a group's leader derives from the catalog: moves, and the replacement of lost replicas. Used with its lock held. */
+final class LeaderSteps {
+    /** A learner that is silent for longer makes no progress. */
+    private static final long MAX_SILENT_MILLIS = 2_000;
+
+    private final GroupCatalog catalog;
+
+    LeaderSteps(GroupCatalog catalog) {
+        this.catalog = catalog;
+    }
+
+    boolean areDue(Name name) {
+        Configuration members = name.known.members();
+        return !name.known.moves().isEmpty()
+                || members.members().stream()
+                        .anyMatch(member -> catalog.isLost(name, member) || isUnwanted(name, members, member));
+    }
+
+    private boolean isUnwanted(Name name, Configuration members, NodeId member) {
+        return members.isLearner(member)
+                && (catalog.isLost(name, member) || !catalog.roster().takesReplicas(Incarnation.hostOf(member)));
+    }
+
+    /** Submits the next change if this replica leads, and notes the progress of the learners. Returns whether a move is in flight. */
+    boolean take(Name name, RaftNode node) {
+        NodeStatus status = node.status();
+        if (status.role() != Role.LEADER) {
+            return false;
+        }
+        if (name.change.isDone() && name.conflict(catalog.self).isEmpty()) {
+            List<MembershipChange> steps = steps(name, node.members());
+            if (!steps.isEmpty()) {
+                // In turns, so that a move to a host that is down holds up no other.
+                MembershipChange step = steps.get(Math.floorMod(name.changes++, steps.size()));
+                name.change = node.submit(new ClientRequest.ChangeMembership(step));
+            }
+        }
+        name.lastIndex = status.lastIndex();
+        name.learners = status.progress().stream()
+                .filter(member -> !member.voter() && member.silentMillis() < MAX_SILENT_MILLIS)
+                .collect(Collectors.toMap(MemberProgress::id, MemberProgress::matchIndex));
+        name.reports++;
+        return !name.known.moves().isEmpty();
+    }
+
+    private List<MembershipChange> steps(Name name, Configuration members) {
+        List<MembershipChange> steps = new ArrayList<>();
+        for (NodeId member : members.members()) {
+            Optional<Move> repair = repair(name, members, member);
+            if (repair.isPresent() && members.isVoter(member)) {
+                name.known = name.known.with(repair.get());
+            } else if (repair.isPresent()) {
+                steps.add(nextStep(repair.get(), members));
+            } else if (isUnwanted(name, members, member) && isConfirmed(name, member)) {
+                steps.add(new MembershipChange.Remove(member));
+            }
+        }
+        name.known.moves().stream()
+                .filter(move -> !move.isOver(members) && !isUnwanted(name, members, move.joining()))
+                .forEach(move -> steps.add(nextStep(move, members)));
+        return steps;
+    }
+
+    /** A new disk gets replicas only once a quorum knows it, so that no other disk can get the same generation, and with it their IDs. */
+    private boolean isConfirmed(Name name, NodeId member) {
+        NodeId host = Incarnation.hostOf(member);
+        Set<NodeId> responded = catalog.responded(name);
+        return catalog.isQuorum(responded)
+                && (responded.contains(host) || !catalog.roster().takesReplicas(host));
+    }
+
+    /** The move of a lost replica to the new disk of its host. */
+    private Optional<Move> repair(Name name, Configuration members, NodeId member) {
+        Roster roster = catalog.roster();
+        NodeId host = Incarnation.hostOf(member);
+        if (!catalog.isLost(name, member)
+                || !roster.takesReplicas(host)
+                || !isConfirmed(name, member)
+                || name.known.isMoving(member)) {
+            return Optional.empty();
+        }
+        return roster.nextReplicaOn(host, members)
+                .filter(next -> members.isVoter(member) || !members.isMember(next))
+                .map(next -> new Move(next, roster.host(host).address(), Optional.of(member)));
+    }
+
+    /** Raft rejects two members at one address. So a host that has taken over another's joins without any; the roster has it. */
+    private MembershipChange nextStep(Move move, Configuration members) {
+        boolean isTaken = members.members().stream()
+                .filter(member -> !member.name().equals(move.joining().name()))
+                .map(member -> members.addresses()
+                        .getOrDefault(
+                                member,
+                                catalog.roster()
+                                        .host(Incarnation.hostOf(member))
+                                        .address()))
+                .anyMatch(move.address()::equals);
+        return (isTaken ? new Move(move.joining(), "", move.leaving()) : move).nextStep(members);
+    }
+}

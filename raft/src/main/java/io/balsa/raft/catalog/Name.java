@@ -1,0 +1,87 @@
+package io.balsa.raft.catalog;
+
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** All that a host knows of one name. Changed with the lock of its {@link GroupCatalog} held. */
+final class Name {
+    final String group;
+    final Map<NodeId, CatalogEntry> heard = new TreeMap<>();
+    volatile CatalogEntry saved = CatalogEntry.NONE;
+
+    /** Ahead of {@link #saved} while the replica stops. */
+    Incarnation known = Incarnation.NONE;
+
+    /** The start, stop or erasure in flight. */
+    CompletableFuture<?> work = CompletableFuture.completedFuture(null);
+
+    /** Whether data may be left that belongs to no replica. */
+    boolean hasLeftovers;
+
+    boolean isStopping;
+
+    /** Whether the saved entry was corrupt. It may have been a promise, so the host stores nothing until the others have responded. */
+    boolean isForgotten;
+
+    /** The same object as {@link #known} while no step is due and all peers agree. Ticks skip such a name, so idle groups cost little. */
+    Incarnation settled;
+
+    Configuration applied = Configuration.EMPTY;
+    CompletableFuture<?> change = CompletableFuture.completedFuture(null);
+    int changes;
+
+    // The leader's latest report of a move, and how many it has made.
+    long lastIndex;
+    Map<NodeId, Long> learners = Map.of();
+    long reports;
+
+    Name(String group) {
+        this.group = group;
+    }
+
+    /** The members of this host's replica, if it shares no ID with the known group: one backup was restored on several hosts. Otherwise empty. */
+    Configuration rivalMembers() {
+        if (applied.isEmpty() || !saved.lastMembers().isEmpty()) {
+            return saved.lastMembers();
+        }
+        return Collections.disjoint(allIds(applied), allIds(known.members())) ? applied : Configuration.EMPTY;
+    }
+
+    private static List<NodeId> allIds(Configuration members) {
+        return Stream.concat(members.members().stream(), members.removed().stream())
+                .toList();
+    }
+
+    /** Names the hosts that run another group under this name, if any do. */
+    Optional<String> conflict(NodeId self) {
+        Map<NodeId, CatalogEntry> rivals = new TreeMap<>(heard);
+        rivals.put(self, saved);
+        rivals.values().removeIf(entry -> !isRival(entry));
+        return rivals.isEmpty()
+                ? Optional.empty()
+                : Optional.of("group '" + group + "' has another history on " + rivals.keySet()
+                        + "; back up each, and restore the right one with --replace");
+    }
+
+    private boolean isRival(CatalogEntry entry) {
+        Incarnation other = entry.incarnation();
+        return entry.replica().isPresent()
+                && known.phase() == Incarnation.Phase.ACTIVE
+                && other.number() == known.number()
+                && !other.mayBeUnborn()
+                && !known.mayBeUnborn()
+                && (!other.isSameGroup(known) || !entry.lastMembers().isEmpty());
+    }
+
+    boolean isAgreedBy(NodeId peer) {
+        CatalogEntry entry = heard.get(peer);
+        return entry != null && entry.incarnation().equals(saved.incarnation());
+    }
+}

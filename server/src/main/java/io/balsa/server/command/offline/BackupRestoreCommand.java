@@ -38,8 +38,11 @@ final class BackupRestoreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "Restore as this group of an application's RaftGroups, beside the host's other groups. The name or "
-                            + "the cluster.id must be new.")
+                            + "the cluster.id must be new, unless --replace is given.")
     private String group;
+
+    @Option(names = "--replace", description = NewCluster.REPLACE)
+    private boolean replaces;
 
     @Mixin
     private BackupKey key;
@@ -49,7 +52,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NewCluster cluster = new NewCluster(config, group);
+        NewCluster cluster = new NewCluster(config, group).replacing(replaces);
         try (BackupPlace place = new BackupPlace(file, output)) {
             BackupFile backup = place.read(key.keys());
             cluster.require(backup.origin().clusterId(), backup.origin().group());

@@ -1,7 +1,10 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.catalog.Restore;
+import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.DataDirectory;
@@ -26,6 +29,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /**
  * Creates the first node of a new cluster, which begins with the state of a former one. Other nodes join it later.
@@ -34,11 +38,18 @@ import java.util.Map;
  * cluster can know, since fencing tokens, revisions and session ids are log indexes.
  */
 final class NewCluster {
+    static final String REPLACE =
+            "With --group: keep the name and the cluster ID. At its next start, this host deletes "
+                    + "that group on all hosts, and rebuilds its replicas from this data.";
+
     private final Path file;
     private final ServerConfig config;
 
     /** Empty unless the node is a host of many groups. */
     private final String group;
+
+    /** Whether the data takes the place of a group that the hosts may still have. */
+    private boolean replaces;
 
     /**
      * @param file the configuration of the first node
@@ -50,12 +61,38 @@ final class NewCluster {
         this.config = ServerConfig.read(file);
     }
 
+    /** Takes the value of {@code --replace}. */
+    NewCluster replacing(boolean isOrdered) {
+        if (isOrdered && group.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "--replace needs --group");
+        }
+        replaces = isOrdered;
+        return this;
+    }
+
+    /** The ID of the first member. On a host that was replaced, it is not the host's name. */
+    private NodeId member() {
+        return group.isEmpty()
+                ? config.nodeId()
+                : GroupFiles.rosterIn(config.dataDirectory())
+                        .map(lines -> Roster.decode(lines).idOf(config.nodeId()))
+                        .orElse(config.nodeId());
+    }
+
+    /** Whether the data waits beside the host's groups, until the hosts have given it its name. */
+    private boolean isStaged() {
+        return replaces || !member().equals(config.nodeId());
+    }
+
     ServerConfig config() {
         return config;
     }
 
     /** The data directory that is created. */
     Path directory() {
+        if (isStaged()) {
+            return GroupFiles.restoredIn(config.dataDirectory(), group);
+        }
         return group.isEmpty() ? config.dataDirectory() : GroupLayout.directoryOf(config.dataDirectory(), group);
     }
 
@@ -76,13 +113,13 @@ final class NewCluster {
                     ExitCode.CONFIGURATION,
                     file + ": cluster.join is true, but this is the first node of a new cluster; remove the key");
         }
-        if (config.clusterId().equals(formerClusterId) && group.equals(formerGroup)) {
+        if (config.clusterId().equals(formerClusterId) && group.equals(formerGroup) && !replaces) {
             throw new CommandFailure(
                     ExitCode.CONFIGURATION,
                     file + ": cluster.id is '" + formerClusterId
                             + "', which is the id of the former cluster; choose a new one," + " such as '"
                             + formerClusterId + "-2', so that nodes of the former cluster can't connect"
-                            + (group.isEmpty() ? "" : "; or give the group a new name with --group"));
+                            + (group.isEmpty() ? "" : "; or give the group a new name with --group, or add --replace"));
         }
         if (!group.isEmpty()) {
             requireHost();
@@ -107,11 +144,11 @@ final class NewCluster {
                             + config.clusterId() + "'; choose another node.data_directory in " + file);
         }
         // The host would take the new directory for what is left of that group, and erase it.
-        if (GroupFiles.isKnown(host, group)) {
+        if (GroupFiles.isKnown(host, group) && !replaces) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "--group: cluster '" + config.clusterId() + "' has or had a group '" + group
-                            + "'; choose a new name");
+                            + "'; choose a new name, or add --replace");
         }
     }
 
@@ -147,8 +184,7 @@ final class NewCluster {
     }
 
     private SnapshotMetadata beginning(SnapshotMetadata last) {
-        return beginning(
-                last, Configuration.of(Map.of(config.nodeId(), config.self().endpoint())));
+        return beginning(last, Configuration.of(Map.of(member(), config.self().endpoint())));
     }
 
     private void create(SnapshotMetadata first, DirectoryOfNewCluster.State state) {
@@ -157,8 +193,15 @@ final class NewCluster {
                 DirectoryOfNewCluster.create(
                         directory(), config.clusterId(), config.nodeId(), first, config.encryption(), state);
             } else {
+                // An earlier order must not find half of this data.
+                GroupFiles.forgetRestore(config.dataDirectory(), group);
                 DirectoryOfNewCluster.createOnHost(
-                        directory(), config.clusterId(), config.nodeId(), first, config.encryption(), state);
+                        directory(), config.clusterId(), member(), first, config.encryption(), state);
+            }
+            if (isStaged()) {
+                Path host = config.dataDirectory();
+                Restore order = Restore.of(GroupFiles.entryIn(host, group), first.configuration(), UUID.randomUUID());
+                GroupFiles.orderRestore(host, group, order.encode());
             }
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
@@ -197,6 +240,12 @@ final class NewCluster {
     }
 
     private List<String> linesOfGroup(String state) {
+        if (isStaged()) {
+            return List.of(
+                    "The data waits in " + directory() + ".",
+                    "At its next start, host " + config.nodeId() + " makes it group '" + group
+                            + "', and all hosts erase their replicas of that name. To cancel, delete that directory before.");
+        }
         String options = " --cluster " + config.self().endpoint() + (group.isEmpty() ? "" : " --group " + group);
         return List.of(
                 "Node " + config.nodeId() + " is now the only member of " + BackupInspectCommand.ofGroup(group)

@@ -47,8 +47,11 @@ public final class RecoverCommand implements Callable<Integer> {
             names = "--group",
             paramLabel = "NAME",
             description = "Recover as this group of an application's RaftGroups. DIR is the host's directory, or a "
-                    + "group-* directory in it. The name or the cluster ID must be new.")
+                    + "group-* directory in it. The name or the cluster ID must be new, unless --replace is given.")
     private String group;
+
+    @Option(names = "--replace", description = NewCluster.REPLACE)
+    private boolean replaces;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean confirmed;
@@ -58,7 +61,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NewCluster cluster = new NewCluster(config, group);
+        NewCluster cluster = new NewCluster(config, group).replacing(replaces);
         Path directory = directory();
         SurvivingNode node = new SurvivingNode(directory, cluster.config().encryption());
         cluster.require(node.clusterId(), StoppedGroup.nameOf(directory));

@@ -3,6 +3,7 @@ package io.balsa.server;
 import io.balsa.server.command.CapCommand;
 import io.balsa.server.command.CounterCommand;
 import io.balsa.server.command.HealthCommand;
+import io.balsa.server.command.HostCommand;
 import io.balsa.server.command.KvCommand;
 import io.balsa.server.command.LeaderCommand;
 import io.balsa.server.command.LockCommand;
@@ -64,6 +65,7 @@ final class CommandTree {
             BackupCommand.class,
             RecoverCommand.class,
             MemberCommand.class,
+            HostCommand.class,
             UserCommand.class,
             RoleCommand.class,
             CertificatesCommand.class,

@@ -312,8 +312,8 @@ class GroupCommandsTest {
         assertThat(balsa("status --group teas").succeeded()).containsPattern("n1 +leader");
         assertThat(balsa("status --group milk").out()).contains("has not started group 'milk'");
         String backup = temporary.resolve("backup").toString();
-        for (String line : List.of(
-                "member list", "member add n2 127.0.0.1:1", "leader transfer", "health", "backup save " + backup)) {
+        for (String line :
+                List.of("member list", "member add n2 127.0.0.1:1", "leader transfer", "backup save " + backup)) {
             Cli.Result result = balsa(line);
             assertThat(result.err()).as(line).contains("select one with --group");
             assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE.code());

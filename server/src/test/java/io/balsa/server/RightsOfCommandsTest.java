@@ -67,6 +67,13 @@ class RightsOfCommandsTest {
             "demo",
             "demo cap",
             "history check",
+            // Hosts of many groups have no users.
+            "host abandon",
+            "host add",
+            "host drain",
+            "host list",
+            "host remove",
+            "host replace",
             "log verify",
             "recover",
             "serve",

@@ -1,8 +1,10 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options of the commands that work for an application's groups too. */
@@ -13,9 +15,22 @@ public final class ClusterOrGroup extends Cluster {
             description = "The group, if --cluster names hosts of an application's RaftGroups.")
     private String group;
 
+    private List<HostAndPort> hosts = List.of();
+
     @Override
     public String group() {
         return group == null ? "" : checkedName(group);
+    }
+
+    /** Selects a group and its hosts in place of the options, for a command that visits all groups. */
+    public void select(String name, List<HostAndPort> itsHosts) {
+        group = name;
+        hosts = itsHosts;
+    }
+
+    @Override
+    public List<HostAndPort> endpoints() {
+        return hosts.isEmpty() ? super.endpoints() : hosts;
     }
 
     /** Checks the value of {@code --group}, which follows the rules for a node's ID. */

@@ -1,10 +1,9 @@
 package io.balsa.server.command;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.catalog.HostService;
+import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.network.GroupSummary;
-import io.balsa.raft.network.NettyRaftService;
-import io.balsa.raft.network.NetworkThreads;
-import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -15,12 +14,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The groups on the hosts of {@code --cluster}, each as the host with the latest knowledge of it reports it. */
+/** The groups of all hosts, each as the host with the latest knowledge of it reports it. */
 final class GroupTable {
     private static final Comparator<GroupSummary> BY_KNOWLEDGE = Comparator.comparingLong(GroupSummary::term)
             .thenComparing(group -> !group.leader().isEmpty())
@@ -29,36 +29,95 @@ final class GroupTable {
     private final Map<String, GroupSummary> groups = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
 
+    /** By host, and then by group. */
+    private final Map<String, Map<String, GroupSummary>> replicas = new TreeMap<>();
+
+    /** How many more voters each group can lose; negative without a majority. */
+    private final List<Integer> tolerances = new ArrayList<>();
+
+    /** Whether no host could say which groups exist. */
+    private boolean isBlind;
+
     private GroupTable() {}
 
-    /** @param answers to the request for the status. A host that gave none is not waited for again */
-    static GroupTable ask(Cluster cluster, List<ClusterStatus.Answer> answers) {
-        long timeoutMillis = cluster.timeout().toMillis();
+    /**
+     * Asks the hosts in {@code --cluster}, and the others that they name.
+     *
+     * @param answers to the request for the status. A host that gave none is not waited for again
+     * @param needsAll whether it is a problem if only its peers reach a host
+     */
+    static GroupTable ask(Cluster cluster, List<ClusterStatus.Answer> answers, boolean needsAll) {
         GroupTable table = new GroupTable();
-        try (NetworkThreads threads = NetworkThreads.create("groups", 1)) {
-            Function<HostAndPort, NettyRaftService> connector = cluster.connectorToAny(
-                    ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(timeoutMillis), threads);
-            Map<NettyRaftService, CompletableFuture<ClientResponse>> lists = new LinkedHashMap<>();
-            for (ClusterStatus.Answer answer : answers) {
-                if (answer.failure().equals(ClusterStatus.NO_GROUP)) {
-                    NettyRaftService host = connector.apply(answer.address());
-                    lists.put(host, host.submit(GroupSummary.request(timeoutMillis)));
-                } else {
-                    table.problems.add(
-                            answer.status().isEmpty()
-                                    ? "no answer: " + answer.failure()
-                                    : answer.address() + " is no host of RaftGroups");
+        List<HostAndPort> named = new ArrayList<>();
+        for (ClusterStatus.Answer answer : answers) {
+            if (answer.failure().equals(ClusterStatus.NO_GROUP)) {
+                named.add(answer.address());
+            } else {
+                table.problems.add(
+                        answer.status().isEmpty()
+                                ? "no answer: " + answer.failure()
+                                : answer.address() + " is no host of RaftGroups");
+            }
+        }
+        try (HostConnections hosts = new HostConnections(cluster)) {
+            List<HostConnections.Report> reports =
+                    HostConnections.reports(hosts.ask(named, HostService.view(hosts.timeoutMillis())));
+            Optional<HostsView> view =
+                    reports.stream().max(HostConnections.Report.BY_REACH).map(HostConnections.Report::view);
+            if (needsAll && view.isEmpty() && !named.isEmpty()) {
+                // Hosts of earlier versions don't name the others.
+                cluster.requireGroup();
+            }
+            Map<HostAndPort, String> names = new LinkedHashMap<>();
+            named.forEach(address -> names.put(address, ""));
+            reports.forEach(report -> names.put(report.address(), report.view().self()));
+            for (HostsView.Host host : view.map(HostsView::hosts).orElse(List.of())) {
+                if (host.isUp() && host.replicas() > 0 && !names.containsValue(host.name())) {
+                    names.put(HostAndPort.parse(host.address()), host.name());
                 }
             }
-            lists.forEach((host, list) -> {
-                table.add(host.address(), list.join());
-                host.close();
-            });
+            hosts.ask(List.copyOf(names.keySet()), GroupSummary.request(hosts.timeoutMillis()))
+                    .forEach((address, response) -> {
+                        if (needsAll || named.contains(address) || response instanceof ClientResponse.Answer) {
+                            table.add(address, names.get(address), response);
+                        }
+                    });
+            view.ifPresent(table::compareWith);
+            table.isBlind = view.isEmpty() || view.get().hosts().stream().noneMatch(HostsView.Host::isUp);
         }
         return table;
     }
 
-    private void add(HostAndPort host, ClientResponse response) {
+    /** Adds what no replica reports: hosts that are down, and replicas and whole groups that don't run. */
+    private void compareWith(HostsView view) {
+        problems.addAll(view.problems());
+        for (HostsView.Group group : view.groups()) {
+            List<String> up = group.voters().stream()
+                    .filter(host -> !group.missing().contains(host))
+                    .toList();
+            int working = 0;
+            for (String host : up) {
+                GroupSummary replica = replicas.getOrDefault(host, Map.of()).get(group.name());
+                if (replica != null
+                        && replica.problem().isEmpty()
+                        && !replica.leader().isEmpty()) {
+                    working++;
+                } else if (replica == null && replicas.containsKey(host)) {
+                    problems.add("group '" + group.name() + "' does not run on " + host);
+                } else if (replica != null && replica.problem().isEmpty()) {
+                    problems.add("group '" + group.name() + "' on " + host + " knows no leader");
+                }
+            }
+            tolerances.add(working - group.voters().size() / 2 - 1);
+            if (replicas.keySet().containsAll(up)) {
+                groups.putIfAbsent(
+                        group.name(), new GroupSummary(group.name(), 0, 0, "", group.voters(), List.of(), ""));
+            }
+        }
+    }
+
+    private void add(HostAndPort host, String name, ClientResponse response) {
+        Map<String, GroupSummary> there = replicas.computeIfAbsent(name, any -> new TreeMap<>());
         if (!(response instanceof ClientResponse.Answer list)) {
             problems.add("no answer: "
                     + (response instanceof ClientResponse.Unavailable why ? why.reason() : host + ": " + response));
@@ -66,6 +125,7 @@ final class GroupTable {
         }
         try {
             for (GroupSummary group : GroupSummary.decode(list)) {
+                there.put(group.name(), group);
                 groups.merge(group.name(), group, BinaryOperator.maxBy(BY_KNOWLEDGE));
                 if (!group.problem().isEmpty()) {
                     problems.add("group '" + group.name() + "' on " + host + ": " + group.problem());
@@ -90,18 +150,56 @@ final class GroupTable {
                                 groups.values().stream().map(GroupTable::json).toList())
                         .with("problems", problems),
                 lines);
-        long leaderless = groups.values().stream()
+        requireHealth(OptionalInt.empty());
+    }
+
+    /** Prints the verdict of {@code health}, and then fails unless it is good. */
+    void printHealth(Output output, OptionalInt failures) {
+        boolean isHealthy = isHealthy(failures);
+        String summary = (isHealthy ? "healthy: " : "unhealthy: ") + (groups.size() - leaderless()) + " of "
+                + groups.size() + " groups have a leader; their lowest failure tolerance is " + tolerance();
+        output.print(
+                new JsonObject()
+                        .with("healthy", isHealthy)
+                        .with("summary", summary)
+                        .with("groups", groups.size())
+                        .with("survives", tolerance())
+                        .with("problems", problems),
+                Stream.concat(Stream.of(summary), problems.stream()).toList());
+        requireHealth(failures);
+    }
+
+    /** With a number of failures that each group must tolerate, not every replica needs to work. */
+    boolean isHealthy(OptionalInt failures) {
+        return leaderless() == 0
+                && (failures.isEmpty()
+                        ? problems.isEmpty()
+                        : !isBlind && tolerances.stream().allMatch(each -> each >= failures.getAsInt()));
+    }
+
+    private int tolerance() {
+        return Math.max(0, tolerances.stream().min(Comparator.naturalOrder()).orElse(0));
+    }
+
+    private long leaderless() {
+        return groups.values().stream()
                 .filter(group -> group.leader().isEmpty())
                 .count();
+    }
+
+    private void requireHealth(OptionalInt failures) {
+        long leaderless = leaderless();
         if (leaderless > 0) {
             throw new CommandFailure(
                     ExitCode.NO_LEADER,
                     "no leader in " + leaderless + " of " + groups.size()
                             + " groups; `balsa status --group NAME` shows the members of one");
         }
-        if (!problems.isEmpty()) {
+        if (!isHealthy(failures)) {
             throw new CommandFailure(
-                    ExitCode.UNHEALTHY, "each group has a leader, but not every host or replica works");
+                    ExitCode.UNHEALTHY,
+                    "each group has a leader, but not every "
+                            + (failures.isEmpty() ? "host or replica works" : "one tolerates that many failures"));
         }
     }
 

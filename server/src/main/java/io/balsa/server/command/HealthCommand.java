@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,9 +19,12 @@ import picocli.CommandLine.Option;
             "Check the cluster's health and report its failure tolerance.",
             "A cluster is healthy if it has a leader and every voter responds, is in contact with the "
                     + "leader, is neither hung nor corrupt, lags by at most 3 seconds and 10,000 entries, and has a complete copy of the eventually consistent maps. "
-                    + "Exit codes: 0 healthy, 101 unhealthy, 98 no leader, 90 no node responds."
+                    + "Exit codes: 0 healthy, 101 unhealthy, 98 no leader, 90 no node responds.",
+            "For hosts of an application's RaftGroups, check all groups, unless --group selects one."
         })
 public final class HealthCommand extends OperatorCommand {
+    private static final Duration POLL = Duration.ofMillis(250);
+
     @Option(
             names = {"--survives", "--failure-tolerance"},
             paramLabel = "N",
@@ -41,9 +45,18 @@ public final class HealthCommand extends OperatorCommand {
             throw new CommandFailure(ExitCode.USAGE, "--survives: must be at least 0, not " + survives);
         }
         OptionalInt failures = survives == null ? OptionalInt.empty() : OptionalInt.of(survives);
+        long endNanos = System.nanoTime() + wait.toNanos();
         ClusterStatus view =
                 ClusterStatus.await(cluster, wait, now -> now.health().isHealthy(failures) || now.isDenied());
-        cluster.requireGroup();
+        if (cluster.lacksGroup()) {
+            GroupTable groups = GroupTable.ask(cluster, view.answers(), true);
+            while (!groups.isHealthy(failures) && endNanos - System.nanoTime() > POLL.toNanos()) {
+                LockSupport.parkNanos(POLL.toNanos());
+                groups = GroupTable.ask(cluster, ClusterStatus.askAll(cluster).answers(), true);
+            }
+            groups.printHealth(output, failures);
+            return ExitCode.OK.code();
+        }
         ClusterHealth health = view.health();
         output.print(health.json(failures), lines(health, failures));
         view.requireHealth(failures);

@@ -31,15 +31,14 @@ import picocli.CommandLine.Command;
             "One address in --cluster is enough to discover the other nodes. Exit codes: 101 a voter is "
                     + "unreachable or lags, 98 no leader, 90 no node responds, 100 nodes of another cluster respond"
                     + " too.",
-            "For hosts of an application's RaftGroups, list the groups of the hosts in --cluster, unless --group "
-                    + "selects one."
+            "For hosts of an application's RaftGroups, list the groups of all hosts, unless --group " + "selects one."
         })
 public final class StatusCommand extends OperatorCommand {
     @Override
     public Integer call() {
         ClusterStatus view = ClusterStatus.askAll(cluster);
         if (cluster.lacksGroup()) {
-            GroupTable.ask(cluster, view.answers()).print(output);
+            GroupTable.ask(cluster, view.answers(), false).print(output);
             return ExitCode.OK.code();
         }
         output.print(output.isJson() ? json(view) : Map.of(), lines(view));

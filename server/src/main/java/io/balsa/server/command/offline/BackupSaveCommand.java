@@ -1,18 +1,24 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.FileTrouble;
 import io.balsa.server.TemporaryDirectory;
+import io.balsa.server.command.HostConnections;
 import io.balsa.server.command.OperatorCommand;
 import io.balsa.server.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code backup save}. */
@@ -34,11 +40,61 @@ final class BackupSaveCommand extends OperatorCommand {
             description = "Backup file. It contains all values, so only its owner can read it.")
     private Path file;
 
+    @Option(
+            names = "--all-groups",
+            description = "Save each group of an application's RaftGroups, one after the other, as NAME.backup in the "
+                    + "directory FILE. If one fails, the others are still saved.")
+    private boolean allGroups;
+
     @Mixin
     private BackupKey key;
 
     @Override
     public Integer call() {
+        if (allGroups) {
+            saveAll();
+        } else {
+            save(file);
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void saveAll() {
+        if (!cluster.group().isEmpty() || !Files.isDirectory(file)) {
+            throw new CommandFailure(ExitCode.USAGE, "--all-groups needs an existing directory, and no --group");
+        }
+        HostsView view;
+        try (HostConnections hosts = new HostConnections(cluster)) {
+            view = hosts.best().view();
+        }
+        if (2 * view.hosts().stream().filter(HostsView.Host::isUp).count()
+                <= view.hosts().size()) {
+            throw new CommandFailure(
+                    ExitCode.NOT_APPLIED,
+                    "host " + view.self()
+                            + " reaches no majority of the hosts, so it may not know all groups; use --group");
+        }
+        List<String> failed = new ArrayList<>();
+        for (HostsView.Group group : view.groups()) {
+            cluster.select(
+                    group.name(),
+                    view.hosts().stream()
+                            .filter(host -> host.isUp() && group.voters().contains(host.name()))
+                            .map(host -> HostAndPort.parse(host.address()))
+                            .toList());
+            try {
+                save(file.resolve(group.name() + ".backup"));
+            } catch (CommandFailure failure) {
+                output.note("group '" + group.name() + "': " + failure.getMessage());
+                failed.add(group.name());
+            }
+        }
+        if (!failed.isEmpty()) {
+            throw new CommandFailure(ExitCode.NOT_APPLIED, "the groups " + failed + " were not saved");
+        }
+    }
+
+    private void save(Path file) {
         try (BackupPlace place = new BackupPlace(file, output)) {
             place.requireReader();
             requireReplaceable(place.file());
@@ -51,9 +107,8 @@ final class BackupSaveCommand extends OperatorCommand {
                 place.send();
                 output.note(line + "standard output.");
             } else {
-                output.print(json(saved), line + file + ".");
+                output.print(json(saved, file), line + file + ".");
             }
-            return ExitCode.OK.code();
         }
     }
 
@@ -85,7 +140,7 @@ final class BackupSaveCommand extends OperatorCommand {
         return new CommandFailure(ExitCode.FAILURE, file + " cannot be written: " + FileTrouble.reasonOf(e), e);
     }
 
-    private Map<String, Object> json(BackupFile saved) {
+    private static Map<String, Object> json(BackupFile saved, Path file) {
         Map<String, Object> json = new JsonObject().with("event", "saved").with("file", file.toString());
         json.putAll(BackupInspectCommand.json(saved));
         return json;

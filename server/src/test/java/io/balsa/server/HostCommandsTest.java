@@ -1,0 +1,229 @@
+package io.balsa.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftGroup;
+import io.balsa.raft.RaftGroups;
+import io.balsa.raft.ReplicatedState;
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.storage.StoreDirectory;
+import io.balsa.raft.tls.TlsOptions;
+import io.balsa.server.support.Cli;
+import io.balsa.testrules.TestTimeouts;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The operators' commands for all groups and for whole hosts, with TLS and encryption. */
+@Tag("slow")
+@Timeout(TestTimeouts.TEST_SECONDS)
+class HostCommandsTest {
+    private static final List<String> THREE = List.of("n1", "n2", "n3");
+    private static final Map<String, String> PROPERTIES = Map.of("kind", "counter");
+    private static final String KEY = "5a".repeat(32);
+
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, RaftGroups> hosts = new TreeMap<>();
+
+    @TempDir
+    Path data;
+
+    private static final class Count implements ReplicatedState {
+        int value;
+
+        @Override
+        public byte[] apply(byte[] command) {
+            value++;
+            return command;
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeInt(value);
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            value = input.readInt();
+        }
+    }
+
+    @BeforeEach
+    void createAGroupOnThreeHosts() {
+        Cli.run("certificates", "create", "--directory=" + data.resolve("tls"), "node=127.0.0.1")
+                .succeeded();
+        THREE.forEach(this::open);
+        hosts.get("n1").create("a", THREE, PROPERTIES).join();
+        increment();
+    }
+
+    @AfterEach
+    void closeAll() {
+        hosts.values().forEach(RaftGroups::close);
+    }
+
+    private String address(String id) {
+        return "127.0.0.1:" + ports.computeIfAbsent(id, any -> LocalPorts.free());
+    }
+
+    private Path pem(String name) {
+        return data.resolve("tls/" + name + ".pem");
+    }
+
+    private void open(String id) {
+        RaftGroups.Builder builder = RaftGroups.builder(id)
+                .clusterId("shop")
+                .member(id, address(id))
+                .dataDirectory(data.resolve(id))
+                .requestTimeout(TestTimeouts.DEFAULT)
+                .options(raft -> raft.handoverTimeout(Duration.ZERO))
+                .tls(TlsOptions.of(pem("node"), pem("node-key"), pem("authority")))
+                .acceptClientCertificates()
+                .encryption(KEY)
+                .eachGroup(group -> {
+                    assertThat(group.properties()).isEqualTo(PROPERTIES);
+                    group.state(Count::new);
+                });
+        THREE.forEach(other -> builder.member(other, address(other)));
+        hosts.put(id, builder.open());
+    }
+
+    private void loseDisk(String id) throws IOException {
+        hosts.remove(id).close();
+        StoreDirectory.delete(data.resolve(id));
+        open(id);
+    }
+
+    private Cli.Result balsa(String line, String certificate) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
+        words.addAll(List.of(
+                "--cluster=" + address("n1"),
+                "--timeout=1m",
+                "--tls-ca=" + pem("authority"),
+                "--tls-cert=" + pem(certificate),
+                "--tls-key=" + pem(certificate + "-key")));
+        return Cli.run(words);
+    }
+
+    private Cli.Result balsa(String line) {
+        return balsa(line, "node");
+    }
+
+    /** Stops a host, and orders it to replace the group. */
+    private void replaceOn(String id, String... command) throws IOException {
+        hosts.remove(id).close();
+        Path config = Files.writeString(
+                data.resolve(id + ".yaml"),
+                "cluster: {id: shop}\nnode: {id: " + id + ", data_directory: '" + data.resolve(id) + "'}\nnodes: [{id: "
+                        + id + ", address: 127.0.0.1, port: " + ports.get(id) + "}]\nencryption: {key: '" + KEY
+                        + "'}\n");
+        List<String> words = new ArrayList<>(List.of(command));
+        words.addAll(List.of("--config=" + config, "--group=a", "--replace"));
+        Cli.run(words).succeeded();
+    }
+
+    private void increment() {
+        hosts.get("n1")
+                .group("a", Count.class)
+                .orElseThrow()
+                .propose(new byte[1])
+                .join();
+    }
+
+    private void awaitRestoredOnAll(int value) {
+        for (RaftGroups host : hosts.values()) {
+            // A restored group begins at a much higher index.
+            RaftGroup<Count> replica = await().until(
+                            () -> host.group("a", Count.class)
+                                    .filter(group -> group.status().lastIndex() > 1_000_000
+                                            && group.status().voters().size() == 3),
+                            Optional::isPresent)
+                    .orElseThrow();
+            assertThat(replica.read(count -> count.value).join()).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void aLostDiskIsReportedAndReplacedAndABackupReturnsUnderItsName() throws IOException {
+        hosts.get("n1").create("b", List.of("n3"), PROPERTIES).join();
+        assertThat(balsa("health --wait 1m").succeeded()).contains("2 of 2 groups");
+        assertThat(balsa("health --survives 1").exitCode()).isNotZero();
+        balsa("backup save --all-groups " + data).succeeded();
+        assertThat(data.resolve("b.backup")).exists();
+        increment();
+
+        loseDisk("n3");
+        Cli.Result status =
+                await().until(() -> balsa("status"), now -> now.out().contains("host replace n3"));
+        assertThat(status.out()).containsPattern("\nb +- ").contains("group 'a' has no working replica on [n3]");
+        assertThat(status.exitCode()).isEqualTo(ExitCode.NO_LEADER.code());
+        assertThat(balsa("host replace n3", "client").exitCode()).isEqualTo(ExitCode.DENIED.code());
+        assertThat(balsa("host replace n3").err()).contains("[b] have lost their majority");
+        hosts.get("n1").delete("b").join();
+        balsa("health --wait 1m --survives 1").succeeded();
+
+        // Only the first of two such orders is carried out.
+        for (String id : List.of("n2", "n3")) {
+            replaceOn(id, "backup", "restore", data.resolve("a.backup").toString());
+        }
+        open("n3");
+        await().until(() -> !Files.exists(data.resolve("n3/restores/a.group")));
+        open("n2");
+        awaitRestoredOnAll(1);
+        assertThat(data.resolve("n2/restores/group-a")).exists();
+        hosts.get("n1").create("a", THREE, PROPERTIES).join();
+    }
+
+    @Test
+    @Tag("full")
+    void theLastHostRecoversAGroupUnderItsName() throws IOException {
+        for (String id : List.of("n2", "n3")) {
+            loseDisk(id);
+        }
+        assertThat(balsa("backup save --all-groups " + data).err()).contains("reaches no majority");
+        assertThat(balsa("host abandon n2").exitCode()).isEqualTo(ExitCode.USAGE.code());
+        List.of("n2", "n3").forEach(id -> balsa("host abandon --yes " + id).succeeded());
+        List.of("n2", "n3")
+                .forEach(id -> balsa("host add " + id + " " + address(id)).succeeded());
+
+        replaceOn("n1", "recover", "--yes", "--from=" + data.resolve("n1"));
+        open("n1");
+        awaitRestoredOnAll(1);
+        balsa("health --wait 1m").succeeded();
+    }
+
+    @Test
+    @Tag("full")
+    void hostsAreAddedDrainedReplacedAndRemoved() {
+        assertThat(balsa("host drain n3").exitCode()).isEqualTo(ExitCode.NOT_APPLIED.code());
+        open("n4");
+        balsa("host add n4 " + address("n4")).succeeded();
+        assertThat(balsa("host drain n3").err()).contains("moved 1 of 1 replicas");
+        assertThat(balsa("host list").succeeded()).containsPattern("n3 .* draining +yes +0");
+        assertThat(balsa("host remove n3 --output=json").json()).containsEntry("event", "removed");
+
+        hosts.remove("n4").close();
+        ports.put("n5", ports.get("n4"));
+        open("n5");
+        balsa("host replace n4 --with n5").succeeded();
+        assertThat(balsa("host list").succeeded()).contains("n5").doesNotContain("n3", "n4");
+        balsa("health --wait 1m").succeeded();
+        balsa("health --wait 1m --group a").succeeded();
+    }
+}

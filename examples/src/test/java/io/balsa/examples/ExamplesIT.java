@@ -91,7 +91,9 @@ class ExamplesIT {
         assertThat(Files.readAllLines(out))
                 .contains(
                         "n1 has 16 shards with exactly the acknowledged writes",
-                        "n4 has 8 shards with exactly the acknowledged writes");
+                        "n2 has 12 shards with exactly the acknowledged writes",
+                        "n4 has 8 shards with exactly the acknowledged writes",
+                        "each shard has three replicas");
         assertThat(temporary).isEmptyDirectory();
     }
 

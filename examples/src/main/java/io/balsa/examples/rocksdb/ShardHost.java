@@ -72,6 +72,12 @@ public final class ShardHost {
                         .join();
                 yield groups.placement().get(nameOf(0));
             }
+            case "replace" -> {
+                groups.hosts().replace(order[1], order[1]).join();
+                yield groups.placement().values().stream()
+                        .filter(hosts -> hosts.contains(order[1]))
+                        .count();
+            }
             case "stop" -> {
                 isWriting = false;
                 load.join();

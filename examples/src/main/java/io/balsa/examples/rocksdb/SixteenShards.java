@@ -3,12 +3,14 @@ package io.balsa.examples.rocksdb;
 import io.balsa.examples.Sandbox;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/** Runs 16 shards on three {@link ShardHost}s. Under load it moves half of them to a fourth and kills a host. Then it checks every replica. */
+/** Runs 16 shards on three {@link ShardHost}s. Under load it moves half of them to a fourth, and replaces a lost disk. Then it checks every replica. */
 public final class SixteenShards {
     private static final long WRITES_PER_STEP = 1_000;
 
@@ -18,9 +20,9 @@ public final class SixteenShards {
     private SixteenShards() throws IOException {}
 
     /**
-     * Runs the example, for some twenty seconds.
+     * Runs the example, for some thirty seconds.
      *
-     * @return whether each replica has exactly the acknowledged writes of its shard
+     * @return whether each shard has three replicas with exactly its acknowledged writes
      */
     public static boolean run(PrintStream out) throws IOException, InterruptedException {
         return new SixteenShards().play(out);
@@ -37,8 +39,11 @@ public final class SixteenShards {
         hosts.start("n4", addresses);
         out.println("8 replicas have moved from n2 and n3 to n4; shard-0 is on " + hosts.ask("n1", "move"));
         awaitMoreWrites();
-        hosts.kill("n2");
-        out.println("kill -9 of n2");
+        hosts.loseDisk("n2");
+        out.println("kill -9 of n2, which loses its disk");
+        awaitMoreWrites();
+        hosts.start("n2", addresses);
+        out.println("n2 starts empty, and gets its " + hosts.ask("n1", "replace n2") + " replicas back");
         awaitMoreWrites();
         long keys = Long.parseLong(hosts.ask("n1", "stop"));
         out.println(keys + " writes are acknowledged");
@@ -52,14 +57,18 @@ public final class SixteenShards {
                 .map(shard -> shard.getKey() + "=" + shard.getValue().getValue())
                 .toList();
         boolean areEqual = true;
+        List<String> replicas = new ArrayList<>();
         for (String name : hosts.names()) {
             List<String> found = List.of(hosts.ask(name, "checksums").split(" ", -1));
             boolean isEqual = right.containsAll(found);
             out.println(name + " has " + found.size() + " shards with "
                     + (isEqual ? "exactly the acknowledged writes" : "other data: FAILED"));
             areEqual &= isEqual;
+            replicas.addAll(found);
         }
-        return areEqual;
+        boolean areThree = right.stream().allMatch(shard -> Collections.frequency(replicas, shard) == 3);
+        out.println(areThree ? "each shard has three replicas" : "not each shard has three replicas: FAILED");
+        return areEqual && areThree;
     }
 
     private void awaitMoreWrites() throws IOException, InterruptedException {

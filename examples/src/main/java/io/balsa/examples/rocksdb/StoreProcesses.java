@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.examples.Sandbox;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,12 @@ final class StoreProcesses {
 
     void kill(String name) {
         processes.remove(name).destroyForcibly();
+    }
+
+    /** Kills a process, and takes its data directory away. */
+    void loseDisk(String name) throws IOException, InterruptedException {
+        processes.remove(name).destroyForcibly().waitFor();
+        Files.move(sandbox.directory().resolve(name), sandbox.directory().resolve(name + "-lost"));
     }
 
     void awaitAcknowledged(String writer, long count) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package io.balsa.spring;
 
+import io.balsa.raft.client.Durations;
+import java.time.Duration;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -17,12 +19,18 @@ import org.springframework.util.ClassUtils;
  * @param futuresOnCallingThread Whether a BalsaLock method that returns a future waits for its lock and runs on the calling thread, with all
  *     its thread-locals.
  * @param refreshEntities Whether BalsaLock refreshes the JPA entities that its caller has read before the lock.
+ * @param fenceWait How long the fence of an annotation waits for another transaction.
  */
 @ConfigurationProperties("balsa.advice")
 record AdviceProperties(
         Integer order,
         @DefaultValue("false") boolean futuresOnCallingThread,
-        @DefaultValue("true") boolean refreshEntities) {
+        @DefaultValue("true") boolean refreshEntities,
+        @DefaultValue("10s") Duration fenceWait) {
+    AdviceProperties {
+        Durations.requireBetween(Duration.ofSeconds(1), Duration.ofDays(1), "balsa.advice.fence-wait", fenceWait);
+    }
+
     static AdviceProperties of(Environment environment, ClassLoader classes) {
         AdviceProperties set = Binder.get(environment).bindOrCreate("balsa.advice", AdviceProperties.class);
         boolean hasJpa = ClassUtils.isPresent("jakarta.persistence.Entity", classes)
@@ -30,9 +38,9 @@ record AdviceProperties(
         boolean refreshes = set.refreshEntities && hasJpa && ClassUtils.isPresent("org.hibernate.Session", classes);
         if (hasJpa && !refreshes && set.order == null) {
             // What a security expression loaded before the lock would stay stale.
-            return new AdviceProperties(Ordered.HIGHEST_PRECEDENCE, set.futuresOnCallingThread, false);
+            return new AdviceProperties(Ordered.HIGHEST_PRECEDENCE, set.futuresOnCallingThread, false, set.fenceWait);
         }
-        return new AdviceProperties(set.order, set.futuresOnCallingThread, refreshes);
+        return new AdviceProperties(set.order, set.futuresOnCallingThread, refreshes, set.fenceWait);
     }
 
     /** Whether other advice runs before the lock is acquired. */

@@ -1,10 +1,14 @@
 package io.balsa.lock.fencing;
 
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.port.SystemClock;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -15,8 +19,14 @@ import java.util.regex.Pattern;
  * @param table the table
  * @param keyColumn the unique column that identifies the row
  * @param tokenColumn the column with the newest token
+ * @param waitSeconds how long a statement waits for the row's lock
  */
-record FencedRow(String table, String keyColumn, String tokenColumn) {
+record FencedRow(String table, String keyColumn, String tokenColumn, int waitSeconds) {
+    private static final int DEFAULT_WAIT_SECONDS = 10;
+
+    /** How PostgreSQL reports a query timeout. */
+    private static final String QUERY_CANCELED = "57014";
+
     /** More attempts are never needed if each statement sees all committed changes. */
     private static final int ATTEMPTS = 3;
 
@@ -37,6 +47,15 @@ record FencedRow(String table, String keyColumn, String tokenColumn) {
         check(TABLE, "table", table);
         check(COLUMN, "column", keyColumn);
         check(COLUMN, "column", tokenColumn);
+    }
+
+    FencedRow(String table, String keyColumn, String tokenColumn) {
+        this(table, keyColumn, tokenColumn, DEFAULT_WAIT_SECONDS);
+    }
+
+    FencedRow withLockWait(Duration wait) {
+        Durations.requireBetween(Duration.ofSeconds(1), Duration.ofDays(1), "the lock wait of a fence", wait);
+        return new FencedRow(table, keyColumn, tokenColumn, (int) wait.toSeconds());
     }
 
     private static void check(Pattern pattern, String what, String name) {
@@ -61,8 +80,9 @@ record FencedRow(String table, String keyColumn, String tokenColumn) {
             throws SQLException {
         Tokens.check(token);
         requireTransaction(connection);
+        PostgresHolders.displace(connection, this, resource, key, token);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            if (update(connection, key, token)) {
+            if (update(connection, resource, key, token)) {
                 return;
             }
             Long newest = newest(connection, key);
@@ -105,14 +125,45 @@ record FencedRow(String table, String keyColumn, String tokenColumn) {
         }
     }
 
-    private boolean update(Connection connection, Object key, long token) throws SQLException {
-        String sql = "UPDATE " + table + " SET " + tokenColumn + " = ? WHERE " + keyColumn + " = ? AND (" + tokenColumn
-                + " IS NULL OR " + tokenColumn + " <= ?)";
+    /** Executes a statement that may wait for the row's lock. A shorter timeout of the application stays in effect. */
+    int execute(PreparedStatement statement, String resource) throws SQLException {
+        int former = statement.getQueryTimeout();
+        statement.setQueryTimeout(former == 0 ? waitSeconds : Math.min(former, waitSeconds));
+        long began = SystemClock.INSTANCE.nanoTime();
+        try {
+            return statement.executeUpdate();
+        } catch (SQLException e) {
+            boolean isTimeout = e instanceof SQLTimeoutException || QUERY_CANCELED.equals(e.getSQLState());
+            if (!isTimeout || Math.round(SystemClock.INSTANCE.nanosSince(began) / 1e9) < waitSeconds) {
+                throw e;
+            }
+            throw new SQLTransactionRollbackException(
+                    "another transaction has kept the fence of '" + resource + "' in " + table + " locked for "
+                            + waitSeconds
+                            + " s; roll back and retry. If a former holder is frozen, terminate its connection,"
+                            + " or let the database do so (MariaDB: idle_transaction_timeout)",
+                    SERIALIZATION_FAILURE,
+                    e);
+        } finally {
+            // H2 applies it to the whole connection.
+            if (!statement.isClosed()) {
+                statement.setQueryTimeout(former);
+            }
+        }
+    }
+
+    /** Its parameters are the key and the token. */
+    String whereNotNewer() {
+        return " WHERE " + keyColumn + " = ? AND (" + tokenColumn + " IS NULL OR " + tokenColumn + " <= ?)";
+    }
+
+    private boolean update(Connection connection, String resource, Object key, long token) throws SQLException {
+        String sql = "UPDATE " + table + " SET " + tokenColumn + " = ?" + whereNotNewer();
         try (PreparedStatement update = connection.prepareStatement(sql)) {
             update.setLong(1, token);
             update.setObject(2, key);
             update.setLong(3, token);
-            int rows = update.executeUpdate();
+            int rows = execute(update, resource);
             if (rows > 1) {
                 throw new IllegalStateException(rows + " rows of " + table + " have the " + keyColumn + " '" + key
                         + "', but a fence is one row; roll back, and make that column unique");

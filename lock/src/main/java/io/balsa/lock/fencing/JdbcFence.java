@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Objects;
 
 /**
@@ -25,7 +26,10 @@ import java.util.Objects;
  *
  * <p>Works with any database with standard SQL, transactions with row or table locks, and savepoints. The isolation must be READ
  * COMMITTED or stricter. At stricter levels, some databases fail concurrent transactions with SQL state 40001 or their own error.
- * Roll back and repeat these, as always at that level. A guard waits for other transactions up to the database's lock timeout.
+ * Roll back and repeat these, as always at that level.
+ *
+ * <p>A guard {@linkplain #withLockWait waits} up to 10 s for other transactions. Before that, on PostgreSQL, it gives a holder with an older
+ * token 2 s to commit, and then terminates its connection, if both have the same database user.
  *
  * <p>Resource names that are equal in the column's collation share a fence. So use a case-sensitive collation, or names that
  * differ in more than case. Never delete a row, or older tokens are accepted again.
@@ -57,6 +61,17 @@ public final class JdbcFence {
      */
     public static JdbcFence inTable(String table) {
         return new JdbcFence(new FencedRow(table, KEY_COLUMN, TOKEN_COLUMN));
+    }
+
+    /**
+     * Returns a fence whose guards wait this long for a locked row, and then fail with SQL state 40001. The default is 10 s. A shorter timeout
+     * of the database still applies.
+     *
+     * @param wait rounded down to seconds
+     * @throws IllegalArgumentException unless it is from 1 s to 24 h
+     */
+    public JdbcFence withLockWait(Duration wait) {
+        return new JdbcFence(row.withLockWait(wait));
     }
 
     /**
@@ -149,7 +164,7 @@ public final class JdbcFence {
         try (PreparedStatement insert = connection.prepareStatement(sql)) {
             insert.setString(1, resource);
             insert.setLong(2, token);
-            insert.executeUpdate();
+            row.execute(insert, resource);
             return true;
         } catch (SQLException e) {
             if (e.getSQLState() == null || !e.getSQLState().startsWith(CONSTRAINT_VIOLATION)) {

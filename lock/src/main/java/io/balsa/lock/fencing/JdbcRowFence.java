@@ -3,6 +3,7 @@ package io.balsa.lock.fencing;
 import io.balsa.lock.LockLease;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 
@@ -34,6 +35,11 @@ public final class JdbcRowFence {
      */
     public static JdbcRowFence on(String table, String keyColumn, String tokenColumn) {
         return new JdbcRowFence(new FencedRow(table, keyColumn, tokenColumn));
+    }
+
+    /** Like {@link JdbcFence#withLockWait}. */
+    public JdbcRowFence withLockWait(Duration wait) {
+        return new JdbcRowFence(row.withLockWait(wait));
     }
 
     /**

@@ -51,6 +51,7 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
     private QueryExecutor queries;
     private volatile HeapUse heapUse;
     private volatile LargeValues largeValues;
+    private volatile LongSupplier partitionBytes;
     private volatile long appliedTerm;
     private volatile int usedFormat;
     private volatile long generation;
@@ -112,6 +113,7 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
         queries = new QueryExecutor(limits, newState);
         heapUse = newState.heapUse();
         largeValues = newState.keyValues().table().largeValues();
+        partitionBytes = newState.keyValues().table().partitionBytes();
         usedFormat = newState.usedFormat();
         generation = newState.generation();
         story.ifPresent(listener -> listener.begin(newState));
@@ -258,6 +260,11 @@ public final class CoordinationStateMachine implements StateMachine, Verifiable 
     /** The same, and what some of its parts take. Callable from any thread. */
     public HeapUse heapUse() {
         return heapUse;
+    }
+
+    /** The part of {@link HeapUse#keys} that partition groups take, in bytes. Callable from any thread. */
+    public long partitionBytes() {
+        return partitionBytes.getAsLong();
     }
 
     /** An upper bound of the bytes of a key's value, also after prepared transactions commit. Callable from any thread. */

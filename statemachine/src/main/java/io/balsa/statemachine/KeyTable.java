@@ -1,6 +1,7 @@
 package io.balsa.statemachine;
 
 import com.google.protobuf.ByteString;
+import io.balsa.statemachine.operation.OperationTraits;
 import io.balsa.statemachine.proto.SnapshotRecord;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,7 +10,9 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The values of all keys, in the order of the keys' UTF-8 bytes, with the changes before them.
@@ -20,6 +23,8 @@ final class KeyTable {
     /** The heap of a key and its value without their bytes. */
     private static final int KEY_HEAP_BYTES = 164;
 
+    private static final byte[] PARTITIONS = KeyValueStore.bytesOf(OperationTraits.PARTITION_PREFIX);
+
     private final StateTable<byte[], KeyValue> values = StateTable.sortedByBytes();
     private final NavigableMap<byte[], KeyDeletion> deletions = new TreeMap<>(Arrays::compareUnsigned);
     private final KeyHistory history;
@@ -27,6 +32,8 @@ final class KeyTable {
 
     /** The bytes of all keys and values. */
     private long bytes;
+
+    private final AtomicLong partitionBytes = new AtomicLong();
 
     KeyTable(KeyHistory history) {
         this.history = history;
@@ -47,6 +54,7 @@ final class KeyTable {
     void overwrite(KeyValue current, ByteString value, long revision, long version) {
         values.beforeChange(current.key());
         bytes += value.size() - current.valueSize();
+        countPartition(current, value.size() - current.valueSize());
         history.addOverwrite(current, revision, deletions);
         current.overwrite(value, revision, version);
     }
@@ -75,6 +83,23 @@ final class KeyTable {
     private void count(KeyValue value, int sign) {
         bytes += sign * value.size();
         largeValues.count(value.key(), value.valueSize(), sign);
+        countPartition(
+                value,
+                sign
+                        * (value.size()
+                                + KEY_HEAP_BYTES
+                                + (value instanceof EndingValue ? KeyValueStore.LIFETIME_HEAP_BYTES : 0)));
+    }
+
+    private void countPartition(KeyValue value, long addedBytes) {
+        if (addedBytes != 0 && value.beginsWith(PARTITIONS)) {
+            partitionBytes.addAndGet(addedBytes);
+        }
+    }
+
+    /** The heap of the keys of partition groups, for any thread. */
+    LongSupplier partitionBytes() {
+        return partitionBytes::get;
     }
 
     /** See {@link KeyHistory#trim}. */

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /** Stores values by key, each with the index of the entry that wrote it. Deletes values whose time or session is over. */
 final class KeyValueStore {
     /** The heap that a value takes in addition if it ends by itself. */
-    private static final int LIFETIME_HEAP_BYTES = 100;
+    static final int LIFETIME_HEAP_BYTES = 100;
 
     private final StateMachineLimits limits;
     private final Checks checks;

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * Rejects commands that would take the replicated state beyond its share of the memory budget.
@@ -40,10 +41,10 @@ import java.util.function.ToIntFunction;
  *
  * <ul>
  *   <li>Commands that free memory, and renewals, are not rejected.
- *   <li>Sessions, locks with elections and barriers, counters with latches, and services have a reserve each. While one of them
+ *   <li>Sessions, locks with elections and barriers, counters with latches, services, and partitions have a reserve each. While one of them
  *       takes less than its reserve, it is not rejected, whatever has filled the rest. Stored results have one too: see {@link ResultLimit}.
  *   <li>A transaction counts as each of its actions.
- *   <li>Beyond these reserves, small commands exceed the limit a little, services more, and new sessions most.
+ *   <li>Beyond these reserves, small commands exceed the limit a little, services and partitions more, and new sessions most.
  * </ul>
  *
  * <p>Thread-safe.
@@ -52,7 +53,7 @@ final class StateSizeLimit {
     /** The size up to which a command or result is small. */
     static final int SMALL_BYTES = 4 << 10;
 
-    /** Each reserve is 1/16 of the limit. */
+    /** Each reserve is 1/16 of the limit, and that of partitions half of it. */
     private static final int SHARE_OF_RESERVE = 16;
 
     /** Small commands may exceed the limit by 1/16. */
@@ -178,7 +179,7 @@ final class StateSizeLimit {
     }
 
     /** Decides on a command that would take the state beyond the limit. */
-    private static Optional<ClientResponse> rejectionBeyond(
+    private Optional<ClientResponse> rejectionBeyond(
             Limit limit,
             byte[] command,
             CommandCost cost,
@@ -186,15 +187,27 @@ final class StateSizeLimit {
             long lasting,
             long pendingState,
             long bytesSoon) {
-        Set<Command.OperationCase> operations = operationsIn(command);
+        Command parsed;
+        try {
+            parsed = CommandCost.parse(command);
+        } catch (IOException e) {
+            // The state machine rejects it, which adds nothing, like an empty transaction.
+            parsed = Command.newBuilder()
+                    .setTransact(Transact.getDefaultInstance())
+                    .build();
+        }
+        Set<Command.OperationCase> operations = operationsIn(parsed);
+        Quota ofPuts = putsOnlyPartitions(parsed) ? Quota.PARTITIONS : Quota.KEYS;
+        List<Quota> quotas = operations.stream()
+                .map(operation -> operation == Command.OperationCase.PUT ? ofPuts : quotaOf(operation))
+                .toList();
         boolean isSmall = command.length <= SMALL_BYTES && cost.stateBytes() <= limit.bytes() / SHARE_OF_RESERVE;
         if (lasting + cost.stateBytes() - limit.bytes()
-                > allowedExcess(operations, isSmall, cost.stateBytes(), use, limit.bytes())) {
+                > allowedExcess(quotas, isSmall, cost.stateBytes(), use, limit.bytes())) {
             return Optional.of(new ClientResponse.NoRoom(full(lasting, limit)));
         }
         return isFloodOfResults(operations, cost, use, pendingState, limit.bytes())
-                        || bytesSoon - limit.bytes()
-                                > allowedExcess(operations, isSmall, pendingState, use, limit.bytes())
+                        || bytesSoon - limit.bytes() > allowedExcess(quotas, isSmall, pendingState, use, limit.bytes())
                 ? busy("the commands in flight and their results would fill the " + mebibytes(limit.bytes())
                         + " MiB that node " + limit.node() + " has for the replicated state")
                 : Optional.empty();
@@ -220,11 +233,9 @@ final class StateSizeLimit {
         return isUpkeep ? bytes > ceiling + UPKEEP_MARGIN_BYTES : bytes + pendingBytes > ceiling;
     }
 
-    /** How far a command with these operations may exceed the limit, if the state grows by so many bytes. */
-    private static long allowedExcess(
-            Set<Command.OperationCase> operations, boolean isSmall, long addedBytes, HeapUse use, long limitBytes) {
-        return operations.stream()
-                .map(StateSizeLimit::quotaOf)
+    /** How far a command with these quotas may exceed the limit, if the state grows by so many bytes. */
+    private long allowedExcess(List<Quota> quotas, boolean isSmall, long addedBytes, HeapUse use, long limitBytes) {
+        return quotas.stream()
                 .mapToLong(quota -> isWithinItsReserve(quota, addedBytes, use, limitBytes)
                         ? excessWithinReserveOf(quota, limitBytes)
                         : excessOf(quota, isSmall, limitBytes))
@@ -279,13 +290,14 @@ final class StateSizeLimit {
         return OperationTraits.of(operation).quota();
     }
 
-    private static boolean isWithinItsReserve(Quota quota, long addedBytes, HeapUse use, long limitBytes) {
+    private boolean isWithinItsReserve(Quota quota, long addedBytes, HeapUse use, long limitBytes) {
         long used =
                 switch (quota) {
                     case SESSIONS -> use.sessions();
                     case LOCKS -> use.locks();
                     case COUNTERS -> use.counters();
                     case SERVICES -> use.services();
+                    case PARTITIONS -> state.partitionBytes() + limitBytes / SHARE_OF_RESERVE / 2;
                     // These have no reserve.
                     case UPKEEP, EXEMPT, CHECKS, KEYS -> limitBytes;
                 };
@@ -304,19 +316,23 @@ final class StateSizeLimit {
             case CHECKS -> MemoryBudget.reserveBytes(limitBytes);
             case SESSIONS -> limitBytes / SHARE_FOR_SESSIONS;
             case SERVICES -> isSmall ? limitBytes / SHARE_FOR_SERVICES : 0;
+            case PARTITIONS -> limitBytes / SHARE_FOR_SERVICES;
             case LOCKS, COUNTERS, KEYS -> isSmall ? limitBytes / SHARE_FOR_SMALL_COMMANDS : 0;
         };
     }
 
-    /** What a command does; of a transaction, what its actions would do as single commands. */
-    private static Set<Command.OperationCase> operationsIn(byte[] command) {
-        Command parsed;
-        try {
-            parsed = CommandCost.parse(command);
-        } catch (IOException e) {
-            // The state machine refuses it, which adds nothing.
-            return Set.of();
+    private static boolean putsOnlyPartitions(Command command) {
+        if (!command.hasTransact()) {
+            return command.getPut().getKey().startsWith(OperationTraits.PARTITION_PREFIX);
         }
+        return Stream.concat(
+                        command.getTransact().getThenList().stream(), command.getTransact().getOtherwiseList().stream())
+                .filter(Action::hasPut)
+                .allMatch(action -> action.getPut().getKey().startsWith(OperationTraits.PARTITION_PREFIX));
+    }
+
+    /** What a command does; of a transaction, what its actions would do as single commands. */
+    private static Set<Command.OperationCase> operationsIn(Command parsed) {
         return switch (parsed.getOperationCase()) {
             case TRANSACT -> operationsIn(parsed.getTransact());
             // A part and a decision take memory themselves, also without an action.

@@ -65,9 +65,14 @@ public record OperationTraits(
         SERVICES,
         /** The history of services. */
         CHECKS,
-        /** Keys and transactions, which have no reserve. */
+        /** The keys under {@link OperationTraits#PARTITION_PREFIX}. */
+        PARTITIONS,
+        /** Other keys and transactions, which have no reserve. */
         KEYS
     }
+
+    /** Partition groups hand over their work by writing keys with this prefix. */
+    public static final String PARTITION_PREFIX = "partition/";
 
     private static final int NO_NAME = 0;
     private static final boolean IN_SESSION = true;

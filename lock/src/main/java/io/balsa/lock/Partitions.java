@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.lock.partition.GroupChanges;
 import io.balsa.lock.partition.GroupKeys;
 import io.balsa.lock.partition.Instance;
 import io.balsa.lock.partition.PartitionThreads;
@@ -76,7 +77,7 @@ public final class Partitions implements AutoCloseable {
         }
 
         /**
-         * Gives the instance an id that outlasts a restart, such as the name of a StatefulSet's pod. While two live instances have the same id, the
+         * Gives the instance an id that outlasts a restart, such as the name of a StatefulSet's pod, but not of a Deployment's. While two live instances have the same id, the
          * later one is a standby without partitions.
          *
          * @param stableId 1 to 128 bytes in UTF-8, without control characters
@@ -186,6 +187,22 @@ public final class Partitions implements AutoCloseable {
     public void resize(int count) {
         GroupKeys keys = settings.keys();
         session.keyValues().put(keys.resize(), String.valueOf(keys.requireCount(count)));
+    }
+
+    /**
+     * Moves the partitions of an instance to the others, and returns before they have moved. It gets none for a time, unless no other instance
+     * lives. If the instance is away, this only ends the wait for its restart.
+     *
+     * @param duration up to 24 h; zero ends an eviction
+     * @throws IllegalArgumentException if the id or the duration is invalid
+     * @throws java.util.NoSuchElementException if the group has no such instance
+     * @throws io.balsa.raft.client.RequestException if the cluster does not confirm the request
+     */
+    public void evict(String instanceId, Duration duration) {
+        GroupKeys keys = settings.keys();
+        GroupChanges.Change change =
+                new GroupChanges(keys, session.keyValues().get(keys.plan())).evict(instanceId, duration);
+        session.transaction().then(change.action()).commit();
     }
 
     /**

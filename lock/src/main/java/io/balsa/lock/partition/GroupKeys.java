@@ -33,15 +33,15 @@ public record GroupKeys(String name) {
     }
 
     /** Returns the number of partitions if it is valid. */
-    public int requireCount(int count) {
+    public int requireCount(long count) {
         if (!isCount(count)) {
             throw new IllegalArgumentException("the number of partitions of '" + name + "' must be from 1 to "
                     + Partitions.MAX_COUNT + ", not " + count);
         }
-        return count;
+        return (int) count;
     }
 
-    static boolean isCount(int count) {
+    static boolean isCount(long count) {
         return count >= 1 && count <= Partitions.MAX_COUNT;
     }
 
@@ -54,7 +54,8 @@ public record GroupKeys(String name) {
         return all() + "group/";
     }
 
-    String plan() {
+    /** Exists once an instance has joined. */
+    public String plan() {
         return watched() + "plan";
     }
 
@@ -71,6 +72,20 @@ public record GroupKeys(String name) {
     /** A key per stable id whose partitions wait for it. The wait is the key's TTL, so it is measured by the cluster's clock. */
     String away() {
         return watched() + "away/";
+    }
+
+    /** A key per id that an operator has evicted, with a TTL. */
+    String evicted() {
+        return watched() + "evicted/";
+    }
+
+    /** A key per member whose work keeps failing, with a TTL. */
+    String suspended() {
+        return watched() + "suspended/";
+    }
+
+    String vote() {
+        return watched() + "vote";
     }
 
     String owners() {

@@ -21,9 +21,9 @@ public record GroupReport(
     /**
      * An instance.
      *
-     * @param state {@code live}, {@code standby}, {@code leaving} or {@code away}
+     * @param state {@code live}, {@code evicted}, {@code suspended}, {@code standby}, {@code leaving} or {@code away}
      * @param count the number of partitions that it asks for
-     * @param remaining how long the partitions of one that is away still wait for it
+     * @param remaining how long it stays evicted or suspended, or its partitions still wait for it
      */
     public record InstanceRow(String id, String state, int count, int owned, Optional<Duration> remaining) {}
 
@@ -80,14 +80,20 @@ public record GroupReport(
 
     private static List<InstanceRow> instances(GroupKeys keys, GroupState state, Plan plan) {
         List<InstanceRow> rows = new ArrayList<>();
+        List<String> eligible = state.eligible();
         state.members().forEach((name, member) -> {
             String role = name.equals(state.active().get(member.id())) ? "live" : "standby";
+            Optional<KeyValue> exclusion = Optional.empty();
+            if (role.equals("live") && !eligible.contains(member.id())) {
+                role = state.eviction(member.id()).isPresent() ? "evicted" : "suspended";
+                exclusion = state.eviction(member.id()).or(() -> state.suspension(member.id()));
+            }
             rows.add(new InstanceRow(
                     member.id(),
                     member.isLeaving() ? "leaving" : role,
                     member.count(),
                     state.claimsOf(name).size(),
-                    Optional.empty()));
+                    exclusion.flatMap(KeyValue::remaining)));
         });
         plan.members().forEach((id, member) -> state.value(keys.away() + id)
                 .filter(away -> member.isLeaving() && !state.active().containsKey(id))

@@ -1,11 +1,15 @@
 package io.balsa.lock.partition;
 
+import static io.balsa.statemachine.transaction.Transactions.key;
+
 import io.balsa.statemachine.session.KeyChanges;
 import io.balsa.statemachine.session.KeyValue;
+import io.balsa.statemachine.transaction.Condition;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -128,6 +132,37 @@ final class GroupState {
                     .forEach(name -> active.putIfAbsent(members.get(name).id(), name));
         }
         return active;
+    }
+
+    /** The active ids that get partitions, oldest first. Suspended ones, and then evicted ones, do only if there is no other. */
+    List<String> eligible() {
+        int best = active().keySet().stream().mapToInt(this::handicap).min().orElse(0);
+        return active().keySet().stream().filter(id -> handicap(id) == best).toList();
+    }
+
+    private int handicap(String id) {
+        return eviction(id).isPresent() ? 2 : suspension(id).isPresent() ? 1 : 0;
+    }
+
+    Optional<KeyValue> eviction(String id) {
+        return value(keys.evicted() + id);
+    }
+
+    Optional<KeyValue> suspension(String id) {
+        return value(keys.suspended() + active().get(id));
+    }
+
+    /** The session of an active id, which identifies its process in other groups. */
+    long sessionOf(String id) {
+        return values.get(keys.members() + active().get(id)).session();
+    }
+
+    Optional<CountVote> vote() {
+        return parsed(value(keys.vote()), CountVote::parse);
+    }
+
+    Condition isUnchanged(String key) {
+        return value(key).map(value -> key(key).hasRevision(value.revision())).orElseGet(() -> key(key).isAbsent());
     }
 
     boolean isAwaited(String id) {

@@ -11,6 +11,7 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.StateFullException;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Backoff;
@@ -27,7 +28,6 @@ import io.balsa.statemachine.session.SessionState;
 import io.balsa.statemachine.transaction.Action;
 import io.balsa.statemachine.transaction.Condition;
 import io.balsa.statemachine.transaction.TransactionResult;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -57,12 +57,7 @@ public final class Instance {
     private static final Backoff BACKOFF = Backoff.ofMillis(100, 5_000);
 
     /** Partitions per transaction. A claim takes two of its 1,000 actions. */
-    private static final int MAX_BATCH = 400;
-
-    /** The oldest instance updates the plan. Each next one waits this much longer, so that a dead one holds up nothing and live ones rarely race. */
-    private static final long PLANNER_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    private static final int MAX_PLANNER_RANK = 12;
+    static final int MAX_BATCH = 400;
 
     /** How long to wait for the watch to show the effect of a transaction, or why it failed. */
     private static final long WATCH_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -79,6 +74,7 @@ public final class Instance {
     private final String nonce;
     private final Member self;
     private final GroupState state;
+    private final Planner planner;
 
     /** The partitions that are owned, or still being revoked. */
     private final Map<Integer, Run> runs = new ConcurrentSkipListMap<>();
@@ -106,8 +102,9 @@ public final class Instance {
     private long awaitedRevision;
 
     private Runnable cancelWait = () -> {};
-    private Runnable cancelPlanning;
-    private boolean mayPlan;
+
+    /** Shrinks while the cluster's state is full, so that a transaction fits the reserve. */
+    private int batch = MAX_BATCH;
 
     /** A member key that the cluster has confirmed. Its name is never used again. */
     private final class Membership {
@@ -138,6 +135,7 @@ public final class Instance {
         this.host = host;
         this.keys = settings.keys();
         this.state = new GroupState(keys);
+        this.planner = new Planner(this, state, Surplus.of(session));
         this.nonce = HexFormat.of().toHexDigits(host.nonce());
         this.self = new Member(
                 settings.id().orElseGet(this::randomId),
@@ -163,7 +161,7 @@ public final class Instance {
             watch = session.keyValues().watch(KeyRange.of(keys.watched()), new KeyChangeListener() {
                 @Override
                 public void onChanges(KeyChanges changes) {
-                    locked(() -> state.apply(changes));
+                    locked(() -> apply(changes));
                 }
 
                 @Override
@@ -240,7 +238,7 @@ public final class Instance {
         }
     }
 
-    private Runnable after(long delayNanos, Runnable event) {
+    Runnable after(long delayNanos, Runnable event) {
         return after(delayNanos, this::locked, event);
     }
 
@@ -264,6 +262,19 @@ public final class Instance {
         runs.remove(number);
     }
 
+    /** Called after a failure. If all of its work keeps failing, the cause is likely in this instance. */
+    void runFailed() {
+        if (membership != null && !isLeaving && runs.values().stream().allMatch(Run::keepsFailing)) {
+            locked(planner::requestSuspension);
+        }
+    }
+
+    private void apply(KeyChanges changes) {
+        int before = state.count();
+        state.apply(changes);
+        GroupChanges.shrinkWarning(keys, before, state.count()).ifPresent(warning -> LOG.warn("{}", warning));
+    }
+
     private void onSession(SessionState next) {
         isLeaving |= next == SessionState.CLOSED;
         // Also if the next session has the same id, as it can in another generation of the cluster.
@@ -279,6 +290,7 @@ public final class Instance {
         membership.isOver.set(true);
         formerMembers.add(membership.name);
         membership = null;
+        planner.reset();
         runs.values().forEach(Run::lose);
     }
 
@@ -311,8 +323,19 @@ public final class Instance {
         if (membership == null) {
             replaceMemberKeys();
         } else if (state.members().containsKey(membership.name)) {
-            boolean unused = announceLeave() || updatePlan() || release() || claim();
+            boolean isSent = (isFull() && release())
+                    || announceLeave()
+                    || planner.update(rank())
+                    || release()
+                    || claim()
+                    || planner.shed(rank());
+            batch = isSent ? batch : MAX_BATCH;
         }
+    }
+
+    /** Then a release deletes its key, which is always admitted, so that an idle partition shows as unowned. That resets its count of moves. */
+    private boolean isFull() {
+        return batch == 1;
     }
 
     private boolean isDeleted(Membership member) {
@@ -397,42 +420,6 @@ public final class Instance {
         return List.copyOf(state.active().values()).indexOf(membership.name);
     }
 
-    private boolean updatePlan() {
-        int rank = rank();
-        if (rank < 0 || !Plan.isOutdated(state)) {
-            stopPlanning();
-            return false;
-        }
-        if (rank > 0 && !mayPlan) {
-            if (cancelPlanning == null) {
-                cancelPlanning = after(Math.min(rank, MAX_PLANNER_RANK) * PLANNER_DELAY_NANOS, () -> mayPlan = true);
-            }
-            return false;
-        }
-        stopPlanning();
-        Plan next = Plan.next(state);
-        List<Action> actions = new ArrayList<>(List.of(put(keys.plan(), next.text()), delete(keys.resize())));
-        next.members().values().stream()
-                .filter(member -> member.isLeaving()
-                        && !state.plan()
-                                .orElseThrow()
-                                .members()
-                                .get(member.id())
-                                .isLeaving())
-                .limit(2 * MAX_BATCH)
-                .forEach(member -> actions.add(
-                        put(keys.away() + member.id(), "", Lifetime.of(Duration.ofMillis(member.waitMillis())))));
-        return send(List.of(isUnchanged(keys.plan()), isUnchanged(keys.resize())), actions, result -> {});
-    }
-
-    private void stopPlanning() {
-        if (cancelPlanning != null) {
-            cancelPlanning.run();
-        }
-        cancelPlanning = null;
-        mayPlan = false;
-    }
-
     /**
      * Releases the claims that have no run: its revocation is over, or the claim's response was lost.
      *
@@ -447,12 +434,12 @@ public final class Instance {
                                 ? state.claimedUnderAnotherCount()
                                         .filter(number -> state.owner(number).isEmpty())
                                 : Stream.<Integer>empty())
-                .limit(MAX_BATCH)
+                .limit(batch)
                 .forEach(number -> {
-                    conditions.add(isUnchanged(keys.owners() + number));
-                    actions.add(put(
-                            keys.owners() + number,
-                            state.lastClaim(number).orElseThrow().released().text()));
+                    conditions.add(state.isUnchanged(keys.owners() + number));
+                    Claim released = state.lastClaim(number).orElseThrow().released();
+                    actions.add(
+                            isFull() ? delete(keys.owners() + number) : put(keys.owners() + number, released.text()));
                 });
         return !actions.isEmpty() && send(conditions, actions, result -> {});
     }
@@ -461,7 +448,7 @@ public final class Instance {
         List<Integer> free = share().stream()
                 .filter(number ->
                         !runs.containsKey(number) && state.owner(number).isEmpty())
-                .limit(MAX_BATCH)
+                .limit(batch)
                 .toList();
         // With two counts in use, two owners could map the same item to their partitions.
         if (free.isEmpty() || state.claimedUnderAnotherCount().findAny().isPresent()) {
@@ -469,7 +456,7 @@ public final class Instance {
         }
         Membership claimant = membership;
         List<Condition> conditions =
-                new ArrayList<>(List.of(key(keys.members() + claimant.name).exists(), isUnchanged(keys.plan())));
+                new ArrayList<>(List.of(key(keys.members() + claimant.name).exists(), state.isUnchanged(keys.plan())));
         List<Action> actions = new ArrayList<>();
         Map<Integer, Claim> claims = new TreeMap<>();
         serial++;
@@ -479,7 +466,7 @@ public final class Instance {
                     .orElse(0L);
             Claim claim = new Claim(claimant.name, serial, state.count(), moves, id());
             claims.put(number, claim);
-            conditions.add(isUnchanged(keys.owners() + number));
+            conditions.add(state.isUnchanged(keys.owners() + number));
             actions.add(put(keys.owners() + number, claim.text()));
             // In the same entry, since the former owner's checkpoints are accepted until then.
             actions.add(get(keys.checkpoints() + number));
@@ -511,13 +498,7 @@ public final class Instance {
 
     // ---- transactions
 
-    private Condition isUnchanged(String key) {
-        return state.value(key)
-                .map(value -> key(key).hasRevision(value.revision()))
-                .orElseGet(() -> key(key).isAbsent());
-    }
-
-    private boolean send(List<Condition> conditions, List<Action> actions, Consumer<TransactionResult> onSuccess) {
+    boolean send(List<Condition> conditions, List<Action> actions, Consumer<TransactionResult> onSuccess) {
         return send(conditions, actions, () -> {}, onSuccess);
     }
 
@@ -554,6 +535,9 @@ public final class Instance {
     }
 
     private void failed(Throwable failure) {
+        if (failure instanceof StateFullException) {
+            batch = Math.max(1, batch / 4);
+        }
         // The session logs its own outages.
         if (session.state() == SessionState.CONNECTED && (retries == 0 || failure instanceof AccessDeniedException)) {
             LOG.warn("can't update the partitions '{}', and will retry: {}", keys.name(), failure.getMessage());

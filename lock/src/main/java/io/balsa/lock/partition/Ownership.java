@@ -132,6 +132,10 @@ final class Ownership implements Partition {
         }
     }
 
+    synchronized long checkpointRevision() {
+        return checkpointRevision;
+    }
+
     @Override
     public Condition isHeld() {
         return key(keys.owners() + number).hasValue(claim.text());

@@ -4,9 +4,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +20,7 @@ import java.util.stream.Collectors;
  * Which instance should own which partitions. Whether a plan is outdated follows from the group's keys alone, so instances can't disagree on it.
  *
  * @param count the number of partitions in effect
- * @param agreed the number that all instances last asked for. It differs from the count after a resize, which a restart must not revert
+ * @param agreed see {@link CountVote}
  * @param members by id. One that is leaving here is away: it keeps its partitions for a while, and gets no others
  * @param shares the partitions of each id
  */
@@ -27,22 +29,28 @@ record Plan(int count, int agreed, SortedMap<String, Member> members, Map<String
     static boolean isOutdated(GroupState state) {
         return state.requestedCount().isPresent()
                 || state.plan()
-                        .filter(last -> last.members.equals(membersOf(state)))
+                        .filter(last -> last.members.equals(membersOf(state)) && last.isBalanced(state))
                         .isEmpty();
     }
 
-    /** The plan that replaces the stored one. There must be an active member. */
-    static Plan next(GroupState state) {
-        SortedMap<String, Member> members = membersOf(state);
-        int oldest = members.get(state.active().keySet().iterator().next()).count();
-        Plan last = state.plan().orElseGet(() -> new Plan(oldest, oldest, new TreeMap<>(), Map.of()));
-        boolean isUnanimous = members.values().stream().allMatch(member -> member.count() == oldest);
-        int agreed = isUnanimous ? oldest : last.agreed;
-        int count = state.requestedCount().orElse(agreed == last.agreed ? last.count : agreed);
-        return new Plan(count, agreed, members, last.rebalanced(count, members, state));
+    private boolean isBalanced(GroupState state) {
+        IntSummaryStatistics eligible = sizesOf(state.eligible());
+        return eligible.getMax() - eligible.getMin() <= 1
+                && eligible.getSum() == sizesOf(state.active().keySet()).getSum();
     }
 
-    private static SortedMap<String, Member> membersOf(GroupState state) {
+    IntSummaryStatistics sizesOf(Collection<String> ids) {
+        return ids.stream().mapToInt(id -> shareOf(id).size()).summaryStatistics();
+    }
+
+    /** The plan that replaces the stored one. There must be an active member. */
+    static Plan next(GroupState state, CountVote vote) {
+        SortedMap<String, Member> members = membersOf(state);
+        Plan last = state.plan().orElseGet(() -> new Plan(0, 0, new TreeMap<>(), Map.of()));
+        return new Plan(vote.count(), vote.agreed(), members, last.rebalanced(vote.count(), members, state));
+    }
+
+    static SortedMap<String, Member> membersOf(GroupState state) {
         SortedMap<String, Member> members = new TreeMap<>();
         state.plan()
                 .ifPresent(last -> last.members.forEach((id, member) -> {
@@ -57,20 +65,21 @@ record Plan(int count, int agreed, SortedMap<String, Member> members, Map<String
     /** Evens out the shares of the live instances with the fewest moves. */
     private Map<String, List<Integer>> rebalanced(int newCount, SortedMap<String, Member> next, GroupState state) {
         Map<String, List<Integer>> kept = new HashMap<>();
+        List<String> live = new ArrayList<>(state.eligible());
         BitSet placed = new BitSet();
         for (String id : next.keySet()) {
             List<Integer> share = new ArrayList<>(shareOf(id));
-            share.removeIf(number -> number >= newCount);
+            boolean isExcluded = state.active().containsKey(id) && !live.contains(id);
+            share.removeIf(number -> number >= newCount || isExcluded);
             share.forEach(placed::set);
             kept.put(id, share);
         }
         Deque<Integer> free = new ArrayDeque<>();
         for (int number = placed.nextClearBit(0); number < newCount; number = placed.nextClearBit(number + 1)) {
             // A partition that was about to move to an instance that has gone can stay where it is.
-            Optional<String> owner = state.owner(number).map(Claim::id).filter(state.active()::containsKey);
+            Optional<String> owner = state.owner(number).map(Claim::id).filter(live::contains);
             (owner.isPresent() ? kept.get(owner.get()) : free).add(number);
         }
-        List<String> live = new ArrayList<>(state.active().keySet());
         // The remainder goes to those that have the most, which saves a move each.
         live.sort(Comparator.comparingInt(id -> -kept.get(id).size()));
         int total =
@@ -94,6 +103,17 @@ record Plan(int count, int agreed, SortedMap<String, Member> members, Map<String
             share.sort(null);
         }
         return kept;
+    }
+
+    /** The same plan, with one partition moved. */
+    Plan moving(String from, String to) {
+        List<Integer> fewer = new ArrayList<>(shareOf(from));
+        List<Integer> more = new ArrayList<>(shareOf(to));
+        more.add(fewer.remove(fewer.size() - 1));
+        more.sort(null);
+        Map<String, List<Integer>> next = new HashMap<>(shares);
+        next.putAll(Map.of(from, fewer, to, more));
+        return new Plan(count, agreed, members, next);
     }
 
     /** In ascending order. */

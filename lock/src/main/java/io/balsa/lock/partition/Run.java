@@ -16,6 +16,14 @@ final class Run {
     private static final Backoff BACKOFF = Backoff.ofMillis(100, 30_000);
     private static final long RERUN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Work keeps failing after so many failures in a row, over at least this time. */
+    private static final int PERSISTENT_FAILURES = 3;
+
+    private static final long PERSISTENT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** A call that lasts longer than the usual timeouts has worked, even if it fails in the end. */
+    private static final long WORKED_NANOS = TimeUnit.MINUTES.toNanos(3);
+
     /** The counts of all runs of an instance. */
     static final class Counts {
         long assigned;
@@ -37,6 +45,13 @@ final class Run {
     private boolean needsStop;
     private int retries;
     private int listenerCalls;
+    private long beganNanos;
+
+    /** Null unless the last call has failed. */
+    private Streak streak;
+
+    /** Consecutive failures without a checkpoint between them. */
+    private record Streak(int failures, long sinceNanos, long lastCallNanos, long checkpointRevision) {}
 
     /** The call in progress, or null. */
     private Host.Call call;
@@ -58,8 +73,8 @@ final class Run {
             // The instance is about to hear that its session is lost.
             return;
         }
-        long beganNanos = instance.host.nanoTime();
-        call(instance.work.start(), instance.work.isWorker(), failure -> started(failure, beganNanos));
+        beganNanos = instance.host.nanoTime();
+        call(instance.work.start(), instance.work.isWorker(), this::started);
     }
 
     private void call(PartitionWorker code, boolean isLong, Consumer<Optional<Throwable>> next) {
@@ -73,7 +88,7 @@ final class Run {
                 }));
     }
 
-    private void started(Optional<Throwable> failure, long beganNanos) {
+    private void started(Optional<Throwable> failure) {
         needsStop = failure.isEmpty() && !instance.work.isWorker();
         failure.ifPresent(this::failed);
         if (phase != Phase.OWNED) {
@@ -85,6 +100,27 @@ final class Run {
             cancelTimer = instance.after(
                     failure.isEmpty() ? RERUN_NANOS : BACKOFF.delayNanos(retries++), instance::onRun, this::start);
         }
+        streak = failure.isPresent() ? nextStreak() : null;
+        if (keepsFailing()) {
+            instance.runFailed();
+        }
+    }
+
+    private Streak nextStreak() {
+        long callNanos = instance.host.nanosSince(beganNanos);
+        long revision = partition.checkpointRevision();
+        return streak == null || callNanos > WORKED_NANOS || revision != streak.checkpointRevision
+                ? new Streak(1, instance.host.nanoTime(), callNanos, revision)
+                : new Streak(streak.failures + 1, streak.sinceNanos, callNanos, revision);
+    }
+
+    /** False once a retry lasts much longer than the call that failed. */
+    boolean keepsFailing() {
+        return phase == Phase.OWNED
+                && streak != null
+                && streak.failures >= PERSISTENT_FAILURES
+                && instance.host.nanosSince(streak.sinceNanos) >= PERSISTENT_NANOS
+                && (call == null || instance.host.nanosSince(beganNanos) <= 2 * streak.lastCallNanos);
     }
 
     /** Begins the revocation, unless it has begun. */

@@ -1,5 +1,7 @@
 package io.balsa.server.command;
 
+import io.balsa.lock.partition.GroupChanges;
+import io.balsa.lock.partition.GroupChanges.Change;
 import io.balsa.lock.partition.GroupKeys;
 import io.balsa.lock.partition.GroupReport;
 import io.balsa.server.CommandFailure;
@@ -9,19 +11,20 @@ import io.balsa.server.Subcommands;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.PartitionJson;
 import io.balsa.statemachine.session.KeyRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code partition}: shows which instances own the partitions of a group. */
-@Command(
-        name = "partition",
-        description = "Inspect partitioned work and its owners.",
-        synopsisSubcommandLabel = "COMMAND")
-@Subcommands({"list", "show"})
+/** {@code partition}: shows which instances own the partitions of a group, and changes that. */
+@Command(name = "partition", description = "Inspect and manage partitioned work.", synopsisSubcommandLabel = "COMMAND")
+@Subcommands({"list", "show", "resize", "evict"})
 public final class PartitionCommand {
     @Command(name = "list", aliases = "ls", description = "List partition groups.")
     static void list(
@@ -62,6 +65,50 @@ public final class PartitionCommand {
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.NOT_FOUND, "there is no partition group '" + name + "'; see `balsa partition list`"));
         output.print(PartitionJson.of(group), lines(group));
+    }
+
+    @Command(name = "resize", description = "Change the number of partitions.")
+    static void resize(
+            @Parameters(paramLabel = "NAME", description = "Name of the group.") String name,
+            @Parameters(paramLabel = "COUNT", description = "New number of partitions.") int count,
+            @Mixin Cluster cluster,
+            @Mixin Output output) {
+        change(name, group -> group.resize(count), cluster, output);
+    }
+
+    @Command(name = "evict", description = "Reassign an instance's partitions, or end its restart wait.")
+    static void evict(
+            @Parameters(paramLabel = "NAME", description = "Name of the group.") String name,
+            @Parameters(paramLabel = "INSTANCE", description = "ID of the instance.") String id,
+            @Option(
+                            names = "--for",
+                            paramLabel = "DURATION",
+                            description = "How long it gets no partitions; 0s ends an eviction. Default: 1h.")
+                    Duration duration,
+            @Mixin Cluster cluster,
+            @Mixin Output output) {
+        change(
+                name,
+                group -> group.evict(id, duration == null ? GroupChanges.DEFAULT_EVICTION : duration),
+                cluster,
+                output);
+    }
+
+    private static void change(String name, Function<GroupChanges, Change> request, Cluster cluster, Output output) {
+        try {
+            GroupKeys keys = new GroupKeys(name);
+            cluster.send(client -> {
+                Change change =
+                        request.apply(new GroupChanges(keys, client.keyValues().get(keys.plan())));
+                client.transaction().then(change.action()).commit();
+                change.warning().ifPresent(output::note);
+                output.print(PartitionJson.of(change), change.summary());
+            });
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage());
+        } catch (NoSuchElementException e) {
+            throw new CommandFailure(ExitCode.NOT_FOUND, e.getMessage());
+        }
     }
 
     private static List<GroupReport> read(Cluster cluster, String prefix) {

@@ -1,5 +1,6 @@
 package io.balsa.server.json;
 
+import io.balsa.lock.partition.GroupChanges.Change;
 import io.balsa.lock.partition.GroupReport;
 import java.time.Duration;
 import java.util.Map;
@@ -26,6 +27,13 @@ public final class PartitionJson {
         json.put(
                 "partitions", group.partitions().stream().map(PartitionJson::of).toList());
         return json;
+    }
+
+    /** An operator's request that is stored. */
+    public static Map<String, Object> of(Change change) {
+        return new JsonObject()
+                .with("summary", change.summary())
+                .with("warning", change.warning().orElse(null));
     }
 
     private static Map<String, Object> of(GroupReport.InstanceRow instance) {

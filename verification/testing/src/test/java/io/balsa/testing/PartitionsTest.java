@@ -9,7 +9,10 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionListener;
 import io.balsa.lock.PartitionLostException;
+import io.balsa.lock.PartitionWorker;
 import io.balsa.lock.Partitions;
+import io.balsa.statemachine.session.KeyRange;
+import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.Session;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
@@ -22,8 +25,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partitions with real threads. The simulator checks the protocol under faults. */
 @BalsaCluster(nodes = 1)
@@ -306,5 +313,109 @@ class PartitionsTest {
         assertThatThrownBy(() -> Partitions.of(session, "a/b", 1)).hasMessageContaining("slash");
         assertThatThrownBy(() -> Partitions.of(session, "a", 1).instanceId("a\nb", HOUR))
                 .hasMessageContaining("control characters");
+    }
+
+    private static void awaitShares(int count, Partitions... instances) {
+        until(() -> Stream.of(instances).allMatch(each -> !each.owned().isEmpty())
+                && Stream.of(instances)
+                                .flatMap(each -> each.owned().stream())
+                                .filter(each -> each.count() == count)
+                                .count()
+                        == count);
+    }
+
+    private static void advanceUntil(TestCluster cluster, Duration step, Callable<Boolean> condition) {
+        until(() -> {
+            cluster.advance(step);
+            return condition.call();
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void aCanaryThatIsAloneChangesTheCountOnlyLateAndUntilTheOthersReturn(TestCluster cluster) {
+        Partitions.Builder regular = of(cluster, "a", "canary", 16);
+        Partitions first = regular.join(new Idle());
+        Partitions second = regular.join(new Idle());
+        try (Partitions canary = of(cluster, "c", "canary", 8).join(new Idle())) {
+            awaitShares(16, first, second, canary);
+            first.close();
+            second.close();
+            awaitShares(16, canary);
+            cluster.advance(Duration.ofMinutes(5));
+            awaitShares(8, canary);
+            try (Partitions back = regular.join(new Idle())) {
+                awaitShares(16, back, canary);
+            }
+        }
+    }
+
+    @Test
+    void smallGroupsAreSpreadOverTheInstancesAndStayThere(TestCluster cluster) {
+        List<List<Partitions>> processes = Stream.of("a", "b", "c")
+                .map(name -> cluster.client(name).session())
+                .map(session -> IntStream.range(0, 6)
+                        .mapToObj(group ->
+                                Partitions.of(session, "small" + group, 1).join(new Idle()))
+                        .toList())
+                .toList();
+        try {
+            advanceUntil(cluster, Duration.ofSeconds(1), () -> processes.stream()
+                    .allMatch(groups -> ownedIn(groups).size() == 2));
+            List<Partition> settled = processes.stream()
+                    .flatMap(groups -> ownedIn(groups).stream())
+                    .toList();
+            cluster.advance(Duration.ofSeconds(20));
+            assertThat(settled).allMatch(Partition::isOwned);
+        } finally {
+            processes.forEach(groups -> groups.forEach(Partitions::close));
+        }
+    }
+
+    private static List<Partition> ownedIn(List<Partitions> groups) {
+        return groups.stream().flatMap(group -> group.owned().stream()).toList();
+    }
+
+    private static void fail(Partition partition) throws IOException {
+        throw new IOException("no database for " + partition);
+    }
+
+    @Test
+    void anInstanceThatAlwaysFailsGivesUpItsShareForAWhile(TestCluster cluster, Session session) {
+        try (Partitions healthy = of(cluster, "a", "broken", 4).join(new Idle());
+                Partitions broken = of(cluster, "b", "broken", 4).join(PartitionsTest::fail)) {
+            awaitShares(4, healthy, broken);
+            advanceUntil(cluster, Duration.ofSeconds(10), () -> healthy.owned().size() == 4);
+            KeyValue suspension = session.keyValues()
+                    .list(KeyRange.of("partition/broken/group/suspended/").withValues())
+                    .get(0)
+                    .shown();
+            assertThat(suspension.remaining()).isPresent();
+            session.keyValues().delete(suspension.key());
+            awaitOwned(broken, 2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    @Tag("full")
+    void aFailureOfOnePartitionOrOfAllMovesNothing(int failing, TestCluster cluster) {
+        PartitionWorker worker = partition -> {
+            if (partition.number() < failing) {
+                fail(partition);
+            }
+            partition.awaitRevocation(HOUR);
+        };
+        try (Partitions first = of(cluster, "a", "outage" + failing, 4).join(worker);
+                Partitions second = of(cluster, "b", "outage" + failing, 4).join(worker)) {
+            awaitOwned(second, 2);
+            awaitOwned(first, 2);
+            List<Partition> before = ownedIn(List.of(first, second));
+            advanceUntil(
+                    cluster,
+                    Duration.ofSeconds(5),
+                    () -> first.metrics().failures() + second.metrics().failures() > 11L * failing);
+            assertThat(before).allMatch(Partition::isOwned);
+        }
     }
 }

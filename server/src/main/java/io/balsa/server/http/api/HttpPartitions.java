@@ -1,5 +1,7 @@
 package io.balsa.server.http.api;
 
+import io.balsa.lock.partition.GroupChanges;
+import io.balsa.lock.partition.GroupChanges.Change;
 import io.balsa.lock.partition.GroupKeys;
 import io.balsa.lock.partition.GroupReport;
 import io.balsa.raft.port.ReadConsistency;
@@ -14,8 +16,11 @@ import io.balsa.server.json.PartitionJson;
 import io.balsa.statemachine.session.KeyInfo;
 import io.balsa.statemachine.session.KeyRange;
 import io.balsa.statemachine.session.StateClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The requests of the HTTP port for partition groups, as {@code balsa partition} has them. {@link HttpApi} lists them. */
@@ -27,7 +32,13 @@ final class HttpPartitions {
 
     static final List<Route> ROUTES = List.of(
             new Served("GET", "/v1/partitions", false, Inputs.NONE.optionalOrEmpty("prefix"), HttpPartitions::list),
-            new Served("GET", "/v1/partition", false, Inputs.of("name"), HttpPartitions::show));
+            new Served("GET", "/v1/partition", false, Inputs.of("name"), HttpPartitions::show),
+            new Served(
+                    "POST",
+                    "/v1/partition",
+                    false,
+                    Inputs.of("name").withBody("count", "evict", "for"),
+                    HttpPartitions::change));
 
     private HttpPartitions() {}
 
@@ -40,13 +51,44 @@ final class HttpPartitions {
                                 groups.stream().map(PartitionJson::listed).toList()))));
     }
 
-    private static CompletableFuture<Page> show(StateClient client, ApiRequest request) {
-        GroupKeys keys;
+    private static GroupKeys keysOf(ApiRequest request) {
         try {
-            keys = new GroupKeys(request.parameter("name"));
+            return new GroupKeys(request.parameter("name"));
         } catch (IllegalArgumentException e) {
             throw ApiException.invalid(e.getMessage());
         }
+    }
+
+    private static CompletableFuture<Page> change(StateClient client, ApiRequest request) {
+        GroupKeys keys = keysOf(request);
+        Optional<Long> count = request.body().number("count");
+        Optional<String> id = request.body().text("evict");
+        Optional<Duration> duration = request.body().duration("for");
+        if (count.isPresent() == id.isPresent() || (count.isPresent() && duration.isPresent())) {
+            throw ApiException.invalid("the body needs either 'count', or 'evict' with an optional 'for'");
+        }
+        return client.keyValues()
+                .getAsync(keys.plan(), ReadConsistency.LINEARIZABLE)
+                .thenCompose(plan -> {
+                    try {
+                        GroupChanges group = new GroupChanges(keys, plan);
+                        Change change = count.isPresent()
+                                ? group.resize(count.get())
+                                : group.evict(id.orElseThrow(), duration.orElse(GroupChanges.DEFAULT_EVICTION));
+                        return client.transaction()
+                                .then(change.action())
+                                .commitAsync()
+                                .thenApply(stored -> Page.json(PartitionJson.of(change)));
+                    } catch (IllegalArgumentException e) {
+                        throw ApiException.invalid(e.getMessage());
+                    } catch (NoSuchElementException e) {
+                        throw new ApiException(404, "not_found", e.getMessage());
+                    }
+                });
+    }
+
+    private static CompletableFuture<Page> show(StateClient client, ApiRequest request) {
+        GroupKeys keys = keysOf(request);
         return request.withCapacity(MAX_BYTES, () -> read(client, keys.all()).thenApply(groups -> {
             if (groups.isEmpty()) {
                 throw new ApiException(404, "not_found", "there is no partition group '" + keys.name() + "'");

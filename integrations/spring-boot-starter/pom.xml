@@ -102,6 +102,12 @@
       <version>6.6.53.Final</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>org.eclipse.persistence</groupId>
+      <artifactId>org.eclipse.persistence.jpa</artifactId>
+      <version>4.0.8</version>
+      <optional>true</optional>
+    </dependency>
     <!-- For annotations beside Balsa's. -->
     <dependency>
       <groupId>org.springframework.security</groupId>

@@ -7,6 +7,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -74,11 +75,12 @@ class AnnotationConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = {"jakarta.persistence.Entity", "org.springframework.orm.jpa.EntityManagerFactoryInfo"})
+    @ConditionalOnProperty(name = "balsa.advice.refresh-entities", matchIfMissing = true)
     static class Entities {
         @Bean
-        EntityWarnings balsaEntityWarnings(
+        EntityChecks balsaEntityChecks(
                 ConfigurableListableBeanFactory beans, GuardPostProcessor<LockGuard> balsaLockPostProcessor) {
-            return new EntityWarnings(beans, balsaLockPostProcessor);
+            return new EntityChecks(beans, balsaLockPostProcessor);
         }
     }
 
@@ -94,7 +96,8 @@ class AnnotationConfiguration {
     }
 
     @Bean
-    PartitionedMethods balsaPartitionedMethods(Session session, ConfigurableListableBeanFactory beans) {
-        return new PartitionedMethods(session, beans);
+    PartitionedMethods balsaPartitionedMethods(
+            Session session, ConfigurableListableBeanFactory beans, Elections elections) {
+        return new PartitionedMethods(session, beans, elections);
     }
 }

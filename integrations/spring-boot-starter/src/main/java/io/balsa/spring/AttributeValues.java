@@ -1,11 +1,5 @@
 package io.balsa.spring;
 
-import java.math.BigDecimal;
-import java.sql.Blob;
-import java.sql.Clob;
-import java.time.Duration;
-import java.time.temporal.ChronoField;
-import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -54,7 +48,7 @@ final class AttributeValues {
                 || other == PropertyAccessStrategyBackRefImpl.UNKNOWN) {
             return true;
         }
-        if (!isKnown(one) || !isKnown(other) || isLargeObject(one) || type.isCollectionType()) {
+        if (!isKnown(one) || !isKnown(other) || Rounding.isLargeObject(one) || type.isCollectionType()) {
             return false;
         }
         if (areEmbeddables(type, one, other) && type instanceof CompositeType embeddable) {
@@ -94,27 +88,6 @@ final class AttributeValues {
                 ? session.getFactory().getPersistenceUnitUtil().getIdentifier(value) != null
                 : BeanUtils.isSimpleValueType(value.getClass()) && !type.isMutable();
         return hasHash ? type.getHashCode(value, session.getFactory()) : 0;
-    }
-
-    private static boolean isLargeObject(Object value) {
-        return value instanceof Blob || value instanceof Clob;
-    }
-
-    /** Whether two values may differ without another writer. After a write, the snapshot has more digits than the column. */
-    static boolean mayBeStoredAs(Object written, Object stored) {
-        if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
-            return exact.scale() > rounded.scale()
-                    && exact.subtract(rounded).abs().compareTo(rounded.ulp()) < 0;
-        }
-        if (written instanceof Temporal exact
-                && stored instanceof Temporal rounded
-                && exact.isSupported(ChronoField.NANO_OF_SECOND)) {
-            int nanos = rounded.get(ChronoField.NANO_OF_SECOND);
-            Duration precision =
-                    Duration.ofNanos(nanos == 0 ? 1_000_000_000 : nanos % 1_000_000 == 0 ? 1_000_000 : 1_000);
-            return Duration.between(exact, rounded).abs().compareTo(precision) < 0;
-        }
-        return isLargeObject(written);
     }
 
     /**

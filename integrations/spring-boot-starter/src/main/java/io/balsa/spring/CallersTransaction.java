@@ -49,6 +49,14 @@ final class CallersTransaction implements TransactionSynchronization {
                 .filter(held -> held.lease().isValid());
     }
 
+    /** A lock that a transaction of the calling thread keeps, or null. */
+    static Held anyLock() {
+        return (Held) TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(HeldLock.class::isInstance)
+                .findAny()
+                .orElse(null);
+    }
+
     private void forget() {
         TransactionSynchronizationManager.unbindResourceIfPossible(
                 new Key(held.lease().key()));

@@ -56,6 +56,16 @@ public final class CurrentLock {
         return held == null ? List.of() : List.copyOf(held);
     }
 
+    /** The innermost lock of the calling thread that is no leadership, or null. */
+    static Held innermostLock() {
+        for (Held held : all()) {
+            if (held instanceof HeldLock) {
+                return held;
+            }
+        }
+        return null;
+    }
+
     /** Whether a transaction is bound to the calling thread. */
     static boolean isInTransaction() {
         return HAS_TRANSACTIONS && CallersTransaction.isActive();

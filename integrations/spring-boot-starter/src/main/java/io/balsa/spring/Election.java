@@ -2,8 +2,11 @@ package io.balsa.spring;
 
 import io.balsa.lock.LeadershipListener;
 import io.balsa.lock.LockLease;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** The state of one election in this application: whether this instance leads, and the work that it runs as leader. Thread-safe. */
@@ -12,6 +15,7 @@ final class Election implements LeadershipListener {
 
     private final String name;
     private final ApplicationEventPublisher events;
+    private final List<Runnable> observers = new CopyOnWriteArrayList<>();
     /** Null while this process does not lead. */
     private volatile Term term;
 
@@ -29,6 +33,11 @@ final class Election implements LeadershipListener {
         return term;
     }
 
+    /** Runs a task on another thread after each change of {@link #term}. */
+    void observe(Runnable observer) {
+        observers.add(observer);
+    }
+
     @Override
     public void onElected(LockLease lease) {
         Term begun = new Term(lease);
@@ -39,6 +48,7 @@ final class Election implements LeadershipListener {
         }
         LOG.info("this instance leads election '{}' from now on, with token {}", name, lease.token());
         term = begun;
+        observers.forEach(ApplicationThreads.shared()::execute);
         lease.onLost(begun::end);
         // Listeners run work of the leader, too.
         CurrentLock.enter(begun);
@@ -58,6 +68,7 @@ final class Election implements LeadershipListener {
         }
         over.end();
         term = null;
+        observers.forEach(ApplicationThreads.shared()::execute);
         try {
             over.awaitEnd();
         } catch (InterruptedException e) {

@@ -24,7 +24,6 @@ import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.orm.ObjectOptimisticLockingFailureException;
 
 /**
  * A three-way merge of one managed entity with its row. Each attribute has a <i>loaded</i> value, which is Hibernate's snapshot, a
@@ -166,6 +165,9 @@ final class EntityRefresh {
             entry.postUpdate(entity, entry.getLoadedState(), stored.getVersion());
             entry.setLockMode(mode);
         }
+        if (isChanged) {
+            DetachedEntities.remember(entity, persister, id(), loadedState);
+        }
         // Such callbacks expect the stored state.
         if (isChanged && !isDirty) {
             session.getFactory().getEventEngine().getCallbackRegistry().postLoad(entity);
@@ -193,7 +195,7 @@ final class EntityRefresh {
             boolean isSameChange = !(stored instanceof Number)
                     && values.areEqual(type, current[i], stored)
                     && (seenBy != SeenBy.METHOD || session.getActionQueue().hasAfterTransactionActions());
-            if (isSameChange || isWritten() || AttributeValues.mayBeStoredAs(loaded[i], stored)) {
+            if (isSameChange || isWritten() || Rounding.mayBeStoredAs(loaded[i], stored) || isOwnChange(name)) {
                 return false;
             }
             throw conflict(name);
@@ -207,6 +209,11 @@ final class EntityRefresh {
                 : stored;
         loaded[i] = type.deepCopy(current[i], session.getFactory());
         return true;
+    }
+
+    private boolean isOwnChange(String attribute) {
+        int index = Arrays.asList(persister.getPropertyNames()).indexOf(attribute);
+        return new RowState(persister, loadedState).isCommittedAt(index, id(), session);
     }
 
     private boolean awaitsInsert(Object associated) {
@@ -288,12 +295,6 @@ final class EntityRefresh {
     }
 
     RuntimeException stale(String cause) {
-        return new ObjectOptimisticLockingFailureException(
-                entry.getEntityName(),
-                id(),
-                entry.getEntityName() + " with id " + id() + " was read before lock '" + lock + "' was acquired, and "
-                        + cause
-                        + "; pass its id, and read and change the entity inside the locked method, in a transaction that begins there",
-                null);
+        return StaleEntity.failure(entry.getEntityName(), id(), lock, cause);
     }
 }

@@ -6,18 +6,19 @@ import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
@@ -74,11 +75,20 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         return processed;
     }
 
-    /** The annotated methods of the beans that exist so far. */
-    Map<Method, G> found() {
-        Map<Method, G> found = new HashMap<>();
-        checked.forEach(type -> found.putAll(methods.of(type)));
-        return found;
+    /** Whether a bean has an annotated method, even one that is not created yet. */
+    boolean appliesToAnyOf(ListableBeanFactory beans) {
+        return Stream.concat(
+                        checked.stream(),
+                        Stream.of(beans.getBeanDefinitionNames()).map(name -> beans.getType(name, false)))
+                .anyMatch(this::appliesTo);
+    }
+
+    private boolean appliesTo(Class<?> type) {
+        try {
+            return type != null && !methods.of(type).isEmpty();
+        } catch (RuntimeException | LinkageError reportedWhenCreated) {
+            return false;
+        }
     }
 
     /** Moves the interceptor inward, past the last advice that belongs outside. */

@@ -12,7 +12,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link io.balsa.lock.Partition}, returns nothing, and works while the partition is owned.
  *
  * <p>A checkpoint within a writable transaction of Spring is stored after the commit, and dropped by a rollback; {@code checkpointAsync} then
- * completes at once. {@code @Async} and {@code @Cacheable} do not apply to the method.
+ * completes at once. {@code @Async} and {@code @Cacheable} do not apply to the method. With {@link LeaderOnly}, the leader owns all partitions.
  *
  * <p>The instance joins and leaves the group in the same lifecycle phase as the elections of {@link LeaderOnly}. All attributes may have placeholders.
  */
@@ -27,7 +27,7 @@ public @interface Partitioned {
     /** The number of partitions. */
     String count();
 
-    /** An id that outlasts a restart; see {@link io.balsa.lock.Partitions.Builder#instanceId}. */
+    /** An id that outlasts a restart, unlike the name of a Deployment's pod; see {@link io.balsa.lock.Partitions.Builder#instanceId}. */
     String instanceId() default "";
 
     /** How long the partitions wait for an instance with an {@link #instanceId}. */

@@ -32,21 +32,24 @@ import org.springframework.util.ReflectionUtils;
 
 /** Joins the groups of the methods with {@link Partitioned} while the application runs. Public only for the metrics; not for applications. */
 public final class PartitionedMethods implements SmartInitializingSingleton, SmartLifecycle, DisposableBean {
-    private record Group(Partitions.Builder builder, PartitionWorker worker) {}
+    /** With an election, only its leader joins: the others would own partitions and skip their work. */
+    private record Group(Partitions.Builder builder, PartitionWorker worker, Optional<Election> election) {}
 
     private static final Set<String> WEB_SCOPES = Set.of("request", "session", "websocket");
 
     private final Session session;
     private final ConfigurableListableBeanFactory beans;
+    private final Elections elections;
     private final Map<String, Partitions> joined = new ConcurrentHashMap<>();
 
     // Guarded by this.
     private Map<String, Group> groups;
     private boolean isRunning;
 
-    PartitionedMethods(Session session, ConfigurableListableBeanFactory beans) {
+    PartitionedMethods(Session session, ConfigurableListableBeanFactory beans, Elections elections) {
         this.session = session;
         this.beans = beans;
+        this.elections = elections;
     }
 
     /** The names of the groups. */
@@ -55,7 +58,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
         return Set.copyOf(groups.keySet());
     }
 
-    /** Empty while the application is stopped. */
+    /** Empty while the application is stopped, or does not lead the election of the method. */
     public Optional<Partitions> find(String name) {
         return Optional.ofNullable(joined.get(name));
     }
@@ -110,12 +113,17 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
             String id = resolve(annotation.instanceId());
             // All instances would share an unresolved placeholder as their id, and only one would work.
             require(!id.contains("${") && !name.contains("${"), "a placeholder has no value");
+            Optional<Election> election =
+                    new LeaderGuardedMethods(beans).find(method, type).map(guard -> elections.join(guard.election()));
+            election.ifPresent(own -> own.observe(() -> joinOrLeave(name)));
             if (!id.isEmpty()) {
-                builder.instanceId(id, duration(annotation.restartWait()));
+                // The next leader must not wait for its predecessor.
+                builder.instanceId(id, election.isPresent() ? Duration.ZERO : duration(annotation.restartWait()));
             }
             Method invocable = AopUtils.selectInvocableMethod(method, beans.getType(bean));
             ReflectionUtils.makeAccessible(invocable);
-            groups.put(name, new Group(builder, partition -> invoke(invocable, beans.getBean(bean), partition)));
+            groups.put(
+                    name, new Group(builder, partition -> invoke(invocable, beans.getBean(bean), partition), election));
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new StartFailure(
                     "@Partitioned at " + GuardPostProcessor.nameOf(type, method) + " is wrong: " + e.getMessage() + ".",
@@ -151,7 +159,16 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     public synchronized void start() {
         afterSingletonsInstantiated();
         isRunning = true;
-        groups.forEach((name, group) -> joined.computeIfAbsent(name, same -> group.builder.join(group.worker)));
+        groups.keySet().forEach(this::joinOrLeave);
+    }
+
+    private synchronized void joinOrLeave(String name) {
+        Group group = groups.get(name);
+        if (isRunning && group.election.map(election -> election.term() != null).orElse(true)) {
+            joined.computeIfAbsent(name, same -> group.builder.join(group.worker));
+        } else if (joined.containsKey(name)) {
+            joined.remove(name).close();
+        }
     }
 
     @Override

@@ -62,15 +62,10 @@ final class WorkerAdvice implements BeanPostProcessor {
             if (advice instanceof AsyncExecutionInterceptor || cachesResult(advice, type, worker)) {
                 // A worker has its own thread already, and no result.
                 proxy.replaceAdvisor(other, except(other, worker));
-            } else if (advice instanceof LeaderInterceptor) {
-                throw rejected(
-                        type,
-                        worker,
-                        "with @LeaderOnly, the other instances would own partitions and never work on them",
-                        "Remove @LeaderOnly, or move the method to a class without it. A partition has one owner already.");
             } else if (!AdviceProperties.isSecurity(other)) {
                 // The application's own aspect may log in.
                 mayHaveUser |= !(advice instanceof ExposeInvocationInterceptor
+                        || advice instanceof LeaderInterceptor
                         || advice instanceof PersistenceContexts.BeforeSecurity);
             } else if (!mayHaveUser && Security.deniesWorker(beans, other, type, worker)) {
                 throw rejected(

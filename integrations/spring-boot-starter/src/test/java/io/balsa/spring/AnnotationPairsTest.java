@@ -188,7 +188,6 @@ class AnnotationPairsTest extends OneNodeTest {
                 case PRE_AUTHORIZE, SECURED, ROLES_ALLOWED -> "requires a user";
                 case PROTOTYPE -> "not a singleton";
                 case REQUEST_SCOPE -> "has the scope 'request'";
-                case LEADER_ONLY -> "never work on them";
                 default -> null;
             };
         }
@@ -436,7 +435,9 @@ class AnnotationPairsTest extends OneNodeTest {
     void eachCallOfAWorkerRunsOnItsPartitionsThread(Pair pair) throws InterruptedException {
         Run expected = new Run(
                 "balsa-partition-" + pair.name() + "/0",
-                pair.other == Other.BALSA_LOCK ? List.of(pair.name()) : List.of(),
+                pair.other == Other.BALSA_LOCK
+                        ? List.of(pair.name())
+                        : pair.other == Other.LEADER_ONLY ? List.of("shop-leader") : List.of(),
                 pair.other == Other.TRANSACTIONAL,
                 pair.other == Other.RETRYABLE);
         assertThat(List.of(nextRun(pair.name()), nextRun(pair.name()))).containsOnly(expected);

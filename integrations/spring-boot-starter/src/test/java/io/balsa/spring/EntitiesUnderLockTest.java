@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.lock.DistributedLock;
 import jakarta.persistence.AttributeConverter;
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
@@ -73,13 +75,11 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -263,10 +263,6 @@ class EntitiesUnderLockTest extends OneNodeTest {
             body.run();
         }
 
-        @Async
-        @BalsaLock("account")
-        public void later(Account account, Booking versioned) {}
-
         @BalsaLock("other")
         public void withoutTransaction(Runnable body) {
             body.run();
@@ -298,7 +294,7 @@ class EntitiesUnderLockTest extends OneNodeTest {
     static void start() {
         factory = database("entities");
         elsewhere(factory, other -> other.createNativeQuery("DROP TABLE Report").executeUpdate());
-        application = application(context -> {});
+        application = application(context -> context.getBeanFactory().registerSingleton("database", factory));
         bank = application.getBean(Bank.class);
         outer = new TransactionTemplate(application.getBean(JpaTransactionManager.class));
     }
@@ -879,21 +875,107 @@ class EntitiesUnderLockTest extends OneNodeTest {
         }
     }
 
+    /** Still managed, but by the context of another thread. */
+    private void withForeign(Consumer<Account> work) {
+        try (EntityManager other = factory.createEntityManager()) {
+            Account account = other.find(Account.class, id);
+            Hibernate.initialize(account.tags);
+            work.accept(account);
+        }
+    }
+
+    static Stream<Consumer<Account>> foreignChanges() {
+        return Stream.of(
+                account -> account.balance++,
+                account -> account.note.append("s"),
+                account -> account.limits.daily++,
+                account -> account.parent = account,
+                account -> account.tags.add("theirs"));
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @ExtendWith(OutputCaptureExtension.class)
-    void startupWarnsAboutArgumentsThatMayBeDetached(boolean isOpenInView, CapturedOutput log) {
-        application(context -> {
-                    context.getBeanFactory().registerSingleton("database", factory);
-                    if (isOpenInView) {
-                        context.registerBean("openEntityManagerInViewInterceptor", Object.class);
-                    }
-                })
-                .close();
-        assertThat(log)
-                .contains("Bank.later has @BalsaLock and takes the entity Account")
-                .doesNotContain("entity Booking", "not use Hibernate");
-        assertThat(log.getAll().contains("Bank.deposit has")).isEqualTo(!isOpenInView);
+    @MethodSource("foreignChanges")
+    void savingAStaleEntityOfAnotherContextFailsEachTime(Consumer<Account> change) {
+        withForeign(account -> {
+            otherHolder(change);
+            account.balance++;
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> bank.locked(() -> view.merge(account)))
+                        .isInstanceOf(OptimisticLockingFailureException.class)
+                        .hasMessageContaining("would overwrite a newer");
+            }
+        });
+    }
+
+    @Test
+    void aCurrentDetachedEntityIsSavedRepeatedlyAndAfterARollback() {
+        Account account = readStale();
+        bank.deposit(account);
+        Hibernate.initialize(account.tags);
+        for (boolean commits : List.of(true, false, true, true)) {
+            view.clear();
+            account.tags.add("tag" + account.balance++);
+            outer.executeWithoutResult(status -> bank.locked(() -> {
+                view.merge(account);
+                view.flush();
+                view.merge(account);
+                if (!commits) {
+                    status.setRollbackOnly();
+                }
+            }));
+        }
+        assertStored(stored -> List.of(stored.balance, stored.tags.size()), List.of(15, 4));
+    }
+
+    @Test
+    void anEntityThatTheTransactionHasInsertedAndDetachedIsSaved() {
+        outer.executeWithoutResult(status -> {
+            Account account = new Account();
+            view.persist(account);
+            id = account.id;
+            account.balance++;
+            view.flush();
+            view.clear();
+            bank.locked(() -> view.merge(account).balance++);
+        });
+        assertStored(Account::balance, 2);
+    }
+
+    @Test
+    void aStaleDetachedEntityMayBeReadOrDeleted() {
+        Account account = readStale();
+        view.clear();
+        bank.withArgument(account, () -> read().balance++);
+        bank.locked(() -> view.remove(view.merge(account)));
+        assertThat(read()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"before,false", "under,false", "detached,false", "before,true", "under,true", "detached,true"})
+    void theTransactionsOwnSqlIsNoConflictAndHidesNone(String when, boolean isStale) {
+        JdbcTemplate sql = new JdbcTemplate(
+                application.getBean(JpaTransactionManager.class).getDataSource());
+        Account account = read();
+        Runnable deposit = () -> {
+            sql.update("UPDATE Account SET balance = balance + 5 WHERE id = " + id);
+            account.balance += 5;
+        };
+        if (when.equals("under")) {
+            fillContext();
+        } else if (when.equals("detached")) {
+            view.clear();
+        }
+        otherHolder(other -> other.balance += isStale ? 10 : 0);
+        Throwable failure = catchThrowable(() -> outer.executeWithoutResult(status -> {
+            if (when.equals("under")) {
+                bank.locked(deposit);
+            } else {
+                deposit.run();
+                bank.locked(() -> view.merge(account));
+            }
+        }));
+        assertThat(failure instanceof OptimisticLockingFailureException).isEqualTo(isStale);
+        assertStored(Account::balance, isStale ? 10 : 5);
     }
 
     private static Object stub(Class<?> type) {
@@ -906,7 +988,7 @@ class EntitiesUnderLockTest extends OneNodeTest {
     void withAnotherProviderStartupWarnsAndSecurityReadsUnderTheLock(CapturedOutput log) {
         try (AnnotationConfigApplicationContext other = application(context -> {
             context.setClassLoader(new FilteredClassLoader(Session.class));
-            context.getBeanFactory().registerSingleton("database", stub(EntityManagerFactoryInfo.class));
+            context.getBeanFactory().registerSingleton("database", stub(EntityManagerFactory.class));
         })) {
             other.getBean(Bank.class).secured(CurrentLock::lease, () -> {});
             assertThat(log).contains("'database' does not use Hibernate");

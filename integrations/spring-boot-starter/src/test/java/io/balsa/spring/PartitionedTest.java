@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.Partition;
 import io.balsa.spring.metrics.BalsaMetricsAutoConfiguration;
@@ -67,5 +68,38 @@ class PartitionedTest extends OneNodeTest {
                 .getFailure()
                 .hasStackTraceContaining("Relay.relay")
                 .hasStackTraceContaining("the count 'many' is not an integer"));
+    }
+
+    static class Report {
+        private final CountDownLatch started = new CountDownLatch(4);
+
+        @Partitioned(name = "report", count = "4", instanceId = "${id}", restartWait = "1h")
+        @LeaderOnly("reports")
+        void write(Partition partition) throws InterruptedException {
+            started.countDown();
+            partition.awaitRevocation(Duration.ofHours(1));
+        }
+
+        long missing() {
+            return started.getCount();
+        }
+    }
+
+    @Test
+    void withLeaderOnlyAllPartitionsFollowTheLeader() {
+        ApplicationContextRunner reports = new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BalsaAutoConfiguration.class))
+                .withPropertyValues(
+                        "balsa.mode=client", "balsa.nodes=" + node.clientAddress(), "balsa.leadership.ttl=2m")
+                .withBean(Report.class);
+        reports.withPropertyValues("id=a").run(leader -> {
+            await().until(() -> leader.getBean(Report.class).missing() == 0);
+            reports.withPropertyValues("id=b").run(other -> {
+                assertThat(other.getBean(PartitionedMethods.class).find("report"))
+                        .isEmpty();
+                leader.getBean(Elections.class).stop();
+                await().until(() -> other.getBean(Report.class).missing() == 0);
+            });
+        });
     }
 }

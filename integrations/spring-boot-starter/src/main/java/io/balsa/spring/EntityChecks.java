@@ -1,0 +1,35 @@
+package io.balsa.spring;
+
+import io.balsa.raft.logging.Log;
+import jakarta.persistence.EntityManagerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ObjectUtils;
+
+/** Installs the checks of stale writes in each JPA provider, if the application has a locked method. Warns about what they can't cover. */
+record EntityChecks(ConfigurableListableBeanFactory beans, GuardPostProcessor<LockGuard> locks)
+        implements SmartInitializingSingleton {
+    private static final Log LOG = Log.of(EntityChecks.class);
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (!locks.appliesToAnyOf(beans)) {
+            return;
+        }
+        beans.getBeansOfType(EntityManagerFactory.class, false, true).forEach((name, factory) -> {
+            // A mock has no metamodel.
+            String provider = ObjectUtils.nullSafeClassName(factory.getMetamodel());
+            if (provider.startsWith("org.hibernate.")) {
+                DetachedEntities.install(factory);
+                return;
+            }
+            if (provider.startsWith("org.eclipse.persistence.")) {
+                EclipseLinkWrites.install(factory);
+            }
+            LOG.warn(
+                    "'{}' does not use Hibernate, so saving an entity that was read before a @BalsaLock can fail, or lose an update;"
+                            + " refresh it under the lock, or give it a @Version",
+                    name);
+        });
+    }
+}

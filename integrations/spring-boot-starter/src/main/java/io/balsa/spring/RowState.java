@@ -1,0 +1,113 @@
+package io.balsa.spring;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.hibernate.CacheMode;
+import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.hibernate.SessionBuilder;
+import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.Type;
+import org.springframework.beans.BeanUtils;
+
+/** A copy of an entity's attributes, without collections. It refers to no entity or session, so it keeps none alive. Immutable. */
+final class RowState {
+    private static final Object UNKNOWN = new Object();
+
+    private final EntityPersister persister;
+    private final Object[] values;
+
+    RowState(EntityPersister persister, Object[] attributes) {
+        this.persister = persister;
+        this.values = copy(persister.getPropertyTypes(), attributes);
+    }
+
+    private Object[] copy(Type[] types, Object[] attributes) {
+        Object[] copies = new Object[types.length];
+        for (int i = 0; i < types.length; i++) {
+            try {
+                copies[i] = copy(types[i], attributes[i]);
+            } catch (RuntimeException unsupportedType) {
+                // This runs at each load, which must not fail for it.
+                copies[i] = UNKNOWN;
+            }
+        }
+        return copies;
+    }
+
+    private Object copy(Type type, Object value) {
+        if (!AttributeValues.isKnown(value)
+                || Rounding.isLargeObject(value)
+                || type.isCollectionType()
+                || type.isAnyType()) {
+            return UNKNOWN;
+        }
+        if (type instanceof ComponentType embeddable) {
+            return copy(embeddable.getSubtypes(), embeddable.getPropertyValues(value));
+        }
+        if (type.isEntityType() && value != null) {
+            Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(value);
+            return id != null && BeanUtils.isSimpleValueType(id.getClass()) ? id : UNKNOWN;
+        }
+        return type.deepCopy(value, persister.getFactory());
+    }
+
+    /** Whether an attribute is known to have another value in a later state. */
+    boolean differsAt(int index, RowState later, SessionImplementor session) {
+        return differ(persister.getPropertyTypes()[index], values[index], later.values[index], session);
+    }
+
+    private static boolean differ(Type type, Object one, Object later, SessionImplementor session) {
+        if (one == UNKNOWN || later == UNKNOWN) {
+            return false;
+        }
+        if (type instanceof ComponentType embeddable) {
+            Type[] types = embeddable.getSubtypes();
+            return IntStream.range(0, types.length)
+                    .anyMatch(i -> differ(types[i], ((Object[]) one)[i], ((Object[]) later)[i], session));
+        }
+        return type.isEntityType()
+                ? !Objects.equals(one, later)
+                : !new AttributeValues(session).areEqual(type, one, later) && !Rounding.mayBeStoredAs(one, later);
+    }
+
+    /**
+     * Whether the committed row still has this attribute. If the session sees another value, that is then from its own
+     * transaction: a bulk update, plain JDBC or a trigger. Only a second connection can tell.
+     */
+    boolean isCommittedAt(int index, Object id, SessionImplementor session) {
+        if (!CallersTransaction.isActive() || values[index] == UNKNOWN) {
+            return false;
+        }
+        List<String> database = databaseOf(session);
+        SessionBuilder builder = ((SessionFactory) session.getFactory())
+                .withOptions()
+                .tenantIdentifier(session.getTenantIdentifierValue());
+        return StaleEntity.isRefutedBy(() -> {
+            try (Session other = builder.openSession()) {
+                other.setCacheMode(CacheMode.IGNORE);
+                other.beginTransaction();
+                try {
+                    Object row = Hibernate.unproxy(other.find(persister.getMappedClass(), id));
+                    // A data source may route by thread.
+                    return databaseOf(other).equals(database)
+                            && row != null
+                            && !differsAt(index, new RowState(persister, persister.getValues(row)), (SessionImplementor)
+                                    other);
+                } finally {
+                    other.getTransaction().rollback();
+                }
+            }
+        });
+    }
+
+    private static List<String> databaseOf(Session session) {
+        return session.doReturningWork(connection ->
+                Arrays.asList(connection.getMetaData().getURL(), connection.getCatalog(), connection.getSchema()));
+    }
+}

@@ -1,0 +1,41 @@
+package io.balsa.spring;
+
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.springframework.orm.ObjectOptimisticLockingFailureException;
+
+/** Confirms and describes an entity whose write would lose an update. */
+final class StaleEntity {
+    private static final Log LOG = Log.of(StaleEntity.class);
+    private static final long SECOND_READ_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private StaleEntity() {}
+
+    /** Reads outside the transaction. The pool may have no connection for that, so the wait is bounded, and the conflict then stands. */
+    static boolean isRefutedBy(Callable<Boolean> committedRead) {
+        FutureTask<Boolean> read = new FutureTask<>(committedRead);
+        ApplicationThreads.shared().execute(read);
+        try {
+            return Uninterrupted.get(read, SECOND_READ_NANOS);
+        } catch (ExecutionException | TimeoutException e) {
+            read.cancel(false);
+            LOG.debug("can't read the committed row of an entity", e);
+            return false;
+        }
+    }
+
+    static RuntimeException failure(String type, Object id, String lock, String cause) {
+        return new ObjectOptimisticLockingFailureException(
+                type,
+                id,
+                type + " with id " + id + " was read before lock '" + lock + "' was acquired, and " + cause
+                        + "; pass its id, and read and change the entity inside the locked method, in a transaction that begins there",
+                null);
+    }
+}

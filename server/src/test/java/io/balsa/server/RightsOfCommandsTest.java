@@ -116,7 +116,9 @@ class RightsOfCommandsTest {
             Map.entry("member replace", "administer | n1 n2"),
             Map.entry("member restore", "administer | n2"),
             Map.entry("member update", "administer | n1 127.0.0.1:7102"),
+            Map.entry("partition evict", "read write | a b"),
             Map.entry("partition list", "read write | "),
+            Map.entry("partition resize", "read write | a 1"),
             Map.entry("partition show", "read write | a"),
             Map.entry("perf", "register | --clients 1"),
             // Whoever finds a transaction of a dead client finishes it.

@@ -35,9 +35,13 @@ class GuardPostProcessorTest {
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
                 "@BalsaLock",
                 methods,
-                new LockInterceptor(methods, () -> null, () -> null, new AdviceProperties(null, false, true)),
+                new LockInterceptor(
+                        methods,
+                        () -> null,
+                        () -> null,
+                        new AdviceProperties(null, false, true, Duration.ofSeconds(10))),
                 guard -> {},
-                new AdviceProperties(null, false, true),
+                new AdviceProperties(null, false, true, Duration.ofSeconds(10)),
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         processor.postProcessAfterInitialization(bean, "bean");

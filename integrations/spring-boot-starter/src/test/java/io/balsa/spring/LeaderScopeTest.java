@@ -56,7 +56,7 @@ class LeaderScopeTest extends OneNodeTest {
                 methods,
                 new LeaderInterceptor(methods, elections::join),
                 guard -> elections.join(guard.election()),
-                new AdviceProperties(null, false, true),
+                new AdviceProperties(null, false, true, Duration.ofSeconds(10)),
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");

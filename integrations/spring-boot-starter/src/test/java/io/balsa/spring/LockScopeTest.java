@@ -92,9 +92,13 @@ class LockScopeTest extends OneNodeTest {
         GuardPostProcessor<LockGuard> processor = new GuardPostProcessor<>(
                 "@BalsaLock",
                 methods,
-                new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false, true)),
+                new LockInterceptor(
+                        methods,
+                        () -> locks,
+                        () -> calls,
+                        new AdviceProperties(null, false, true, Duration.ofSeconds(10))),
                 guard -> {},
-                new AdviceProperties(null, false, true),
+                new AdviceProperties(null, false, true, Duration.ofSeconds(10)),
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");

@@ -82,7 +82,7 @@ class NonBlockingLeaderTest extends OneNodeTest {
                 methods,
                 new LeaderInterceptor(methods, elections::join),
                 guard -> elections.join(guard.election()),
-                new AdviceProperties(null, false, true),
+                new AdviceProperties(null, false, true, Duration.ofSeconds(10)),
                 0);
         processor.setBeanFactory(new DefaultListableBeanFactory());
         return (T) processor.postProcessAfterInitialization(bean, "bean");

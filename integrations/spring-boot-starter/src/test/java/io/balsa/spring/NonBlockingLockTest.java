@@ -76,7 +76,7 @@ class NonBlockingLockTest extends OneNodeTest {
     private static DistributedLock locks;
 
     private final LockedCalls calls = new LockedCalls(List.of(PASS_USER));
-    private final Work work = guarded(new Work(), new AdviceProperties(null, false, true));
+    private final Work work = guarded(new Work(), new AdviceProperties(null, false, true, Duration.ofSeconds(10)));
 
     /** Each method runs the code that the test gives it. */
     static class Work {
@@ -417,7 +417,8 @@ class NonBlockingLockTest extends OneNodeTest {
         Commits commits = new Commits();
         ProxyFactory proxies = new ProxyFactory(new Work());
         proxies.addAdvice(new TransactionInterceptor(commits, new MatchAlwaysTransactionAttributeSource()));
-        Work transactional = guarded((Work) proxies.getProxy(), new AdviceProperties(null, false, true));
+        Work transactional =
+                guarded((Work) proxies.getProxy(), new AdviceProperties(null, false, true, Duration.ofSeconds(10)));
         assertThat(transactional.mono(() -> Mono.just("done")).block()).isEqualTo("done");
         assertThat(commits.underLock).hasValue(1);
 
@@ -459,7 +460,7 @@ class NonBlockingLockTest extends OneNodeTest {
 
     @Test
     void aSettingKeepsFuturesOnTheCallingThread() {
-        Work blocking = guarded(new Work(), new AdviceProperties(null, true, true));
+        Work blocking = guarded(new Work(), new AdviceProperties(null, true, true, Duration.ofSeconds(10)));
         assertThat(blocking.future(() -> CompletableFuture.completedFuture(Thread.currentThread())))
                 .succeedsWithin(PATIENCE)
                 .isSameAs(Thread.currentThread());
@@ -478,7 +479,7 @@ class NonBlockingLockTest extends OneNodeTest {
                 advisor.setOrder(other);
                 proxies.addAdvisor(advisor);
             }
-            guarded((Work) proxies.getProxy(), new AdviceProperties(order, false, true))
+            guarded((Work) proxies.getProxy(), new AdviceProperties(order, false, true, Duration.ofSeconds(10)))
                     .futureToken()
                     .join();
         }

@@ -71,8 +71,11 @@ class SuspendFunctionTest extends OneNodeTest {
         try (DistributedLock locks = NativeLock.on(observer, LockOptions.renewing())) {
             LockedCalls calls = new LockedCalls(List.of());
             ProxyFactory proxies = new ProxyFactory(new Shop());
-            proxies.addAdvice(
-                    new LockInterceptor(methods, () -> locks, () -> calls, new AdviceProperties(null, false, true)));
+            proxies.addAdvice(new LockInterceptor(
+                    methods,
+                    () -> locks,
+                    () -> calls,
+                    new AdviceProperties(null, false, true, Duration.ofSeconds(10))));
             // In the place of Spring's call of the function as a Mono, which needs the metadata of Kotlin's compiler.
             proxies.addAdvice(
                     (MethodInterceptor) call -> ReactiveCurrentLock.lease().map(LockLease::key));

@@ -1,7 +1,6 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.network.TieredShare.Tier;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ProgressFuture;
@@ -18,9 +17,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.internal.OutOfDirectMemoryError;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * it to the {@link RaftService}, and {@link #writeAnswers} sends the responses. Responses that are ready at the same time are sent in one
  * write.
  *
- * <p>Requests and responses are charged to the {@link ClientCapacity} for as long as they are held. A request that does not fit is rejected.
+ * <p>Requests and responses are charged to the {@link ClientCapacity} for as long as they are held. {@link AdmittedRequests} rejects a request that does not fit.
  * A read whose answer does not fit waits in {@link WaitingReads}. A client that stalls loses the memory that others need ({@link #check}).
  */
 // The handlers of the connection notice when a write or a close fails.
@@ -45,9 +41,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     static final int STALLED_CHECKS = 4;
 
     private static final long CHECK_MILLIS = 500;
-
-    /** So many small keep-alives and releases of each client are admitted whatever the other clients hold. */
-    private static final int GUARANTEED_REQUESTS = 2;
 
     /** Rejections are not charged, so only this many wait for the end of a read. */
     private static final int MAX_QUEUED_REJECTIONS = 16;
@@ -71,12 +64,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     private final AnswerWindow window;
     // Used on the event loop only.
-    private final Map<Long, ClientRequest> pending = new HashMap<>();
-    /** The number of pending requests of each {@link RequestKind}. */
-    private final int[] counts = new int[RequestKind.values().length];
-
-    /** On a shared connection, the group of each pending request that is no command, since a read may run again later. */
-    private final Map<Long, RaftService> groupsOfPending = new HashMap<>();
+    private final AdmittedRequests pending;
 
     /** Gets the requests that arrive now. */
     private RaftService service;
@@ -118,6 +106,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         this.limits = limits;
         this.capacity = capacity;
         this.window = new AnswerWindow(capacity);
+        // A few blocked groups would use up the limit of a shared connection. Their charges still bound it.
+        this.pending =
+                new AdmittedRequests(capacity, groups == null ? limits.maxRequestsPerConnection() : Integer.MAX_VALUE);
         this.refusals = refusals;
         this.host = host;
     }
@@ -183,7 +174,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
             return;
         }
         if (frame.hasKeepAlive()) {
-            endWatch(pending.get(frame.getKeepAlive().getEndedWatch()));
+            pending.endWatch(frame.getKeepAlive().getEndedWatch());
             FrameBatch batch = FrameBatch.ofThread();
             try {
                 batch.add(KEEP_ALIVE);
@@ -206,12 +197,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         RemoteWatcher watcher = new RemoteWatcher(id);
         watcher.request = read.watchedBy(watcher);
         return watcher.request;
-    }
-
-    private static void endWatch(ClientRequest request) {
-        if (request instanceof ClientRequest.Read read && read.isWatched()) {
-            read.watcher().end();
-        }
     }
 
     /**
@@ -242,30 +227,20 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     private void serve(long id, ClientRequest request, int size, IncomingFrame gathered)
             throws MalformedFrameException {
-        FrameChecks.require(!pending.containsKey(id), "a correlation id that another request still uses");
-        RequestKind kind = RequestKind.of(request);
-        // A few blocked groups would use up the limit of a shared connection. The charge below still bounds it.
-        if (groups == null && counts[kind.place()] >= limits.maxRequestsPerConnection()) {
-            reject(
-                    id,
-                    new ClientResponse.Busy("this connection has " + limits.maxRequestsPerConnection()
-                            + " requests in flight, which is its limit; a retry can succeed"));
+        FrameChecks.require(pending.get(id) == null, "a correlation id that another request still uses");
+        Optional<ClientResponse.Busy> rejection = pending.admit(id, request, size, gathered);
+        if (rejection.isPresent()) {
+            reject(id, rejection.get());
             return;
         }
         long bytes = capacity.requestBytes(size);
-        if ((gathered == null || gathered.takeCharge() == 0) && !tryCharge(request, kind, size, bytes)) {
-            reject(id, capacity.requests().exhausted());
-            return;
-        }
-        pending.put(id, request);
-        counts[kind.place()]++;
         if (request instanceof ClientRequest.Propose command) {
             gather(id, command, bytes);
             return;
         }
         submitGathered();
         if (groups != null) {
-            groupsOfPending.put(id, service);
+            pending.setGroup(id, service);
         }
         if (waiting != null && waiting.isFull() && request instanceof ClientRequest.Read) {
             waiting.defer(new WaitingRead(id, request, bytes));
@@ -299,21 +274,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         context.fireChannelReadComplete();
     }
 
-    private boolean tryCharge(ClientRequest request, RequestKind kind, int size, long bytes) {
-        TieredShare requests = capacity.requests();
-        if (size > TieredShare.LARGE_BYTES) {
-            return requests.tryCharge(Tier.LARGE, bytes);
-        }
-        if (!RequestKind.isReserved(request)) {
-            return requests.tryCharge(Tier.SMALL, bytes);
-        }
-        if (size <= IncomingFrame.SMALL_BYTES && counts[kind.place()] < GUARANTEED_REQUESTS) {
-            requests.charge(bytes);
-            return true;
-        }
-        return requests.tryCharge(Tier.RESERVED, bytes);
-    }
-
     private void reject(long id, ClientResponse.Busy response) {
         enqueue(new Answered(id, null, 0, response, 0));
         if (++queuedRejections == MAX_QUEUED_REJECTIONS) {
@@ -324,7 +284,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /** @param waited null if the request has not waited for memory */
     private void execute(long id, ClientRequest request, long requestBytes, WaitingRead waited) {
         CompletableFuture<ClientResponse> future =
-                submit(groups == null ? service : groupsOfPending.getOrDefault(id, groups), request);
+                submit(groups == null ? service : pending.groupOf(id).orElse(groups), request);
         if (future instanceof ProgressFuture running) {
             // An older client knows no request with the negated id, and ignores this.
             running.onProgress(() -> enqueue(new Answered(-id, null, 0, new ClientResponse.Busy(""), 0)));
@@ -473,7 +433,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
                 } else if (pending.get(answer.id()) == answer.request()) {
                     // Otherwise the client has disconnected, or the server is stopping and has answered already.
                     if (!answer.hasMore()) {
-                        forget(answer);
+                        pending.remove(answer.id());
                     }
                     if (waiting != null) {
                         waiting.answered(answer.id());
@@ -493,19 +453,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
         closeWhenDone();
     }
 
-    private void forget(Answered answer) {
-        pending.remove(answer.id());
-        if (groups != null) {
-            groupsOfPending.remove(answer.id());
-        }
-        counts[RequestKind.of(answer.request()).place()]--;
-        endWatch(answer.request());
-    }
-
     private void add(FrameBatch batch, Answered answer) {
         if (!ResponseFrames.add(batch, answer.id(), answer.request(), answer.response(), limits.maxFrameBytes())
                 && answer.hasMore()) {
-            forget(answer);
+            pending.remove(answer.id());
         }
         if (batch.isFull()) {
             write(batch);
@@ -608,9 +559,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     @Override
     public void channelInactive(ChannelHandlerContext sameContext) {
         submitGathered();
-        List<ClientRequest> unanswered = List.copyOf(pending.values());
         pending.clear();
-        unanswered.forEach(ClientConnection::endWatch);
         if (waiting != null) {
             waiting.close();
         }

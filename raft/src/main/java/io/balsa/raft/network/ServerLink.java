@@ -37,15 +37,9 @@ public final class ServerLink implements RaftService {
     /** A connection that nothing can replace is closed when it has been silent for this many keep-alive intervals. */
     private static final int MAX_SILENT_KEEP_ALIVES = 3;
 
-    /** How often a link in use is checked within the time for a replacement, or within the request timeout if that is shorter. */
-    private static final int TICKS = 20;
-
-    private static final long MIN_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    /** The spare is opened when the link has been slow for this many ticks, and closed when it has been clear for {@link #TICKS}. */
+    /** The spare is opened when the link has been slow for this many ticks, and closed when it has been clear for {@link LinkTimes#TICKS}. */
     private static final int SLOW_TICKS = 2;
 
-    private static final long MAX_READ_MILLIS = TimeUnit.DAYS.toMillis(365);
     private static final String CLOSED = "the connection is closed";
     private static final String CONNECTING = "not connected yet";
     private static final String QUEUED = "it waited behind other requests";
@@ -55,12 +49,7 @@ public final class ServerLink implements RaftService {
     private final boolean closesWhenIdle;
     private final LinkLoop loop;
     private final LinkConnection.Factory dialer;
-    private final long tickNanos;
-    private final long keepAliveNanos;
-    // The time for a replacement is spent so: half until the next ping, a quarter of silence, and the rest for the
-    // spare.
-    private final long probeNanos;
-    private final long silenceNanos;
+    private final LinkTimes times;
 
     // Used by any thread.
     private final AtomicLong lastId = new AtomicLong();
@@ -115,13 +104,7 @@ public final class ServerLink implements RaftService {
         this.closesWhenIdle = closesWhenIdle;
         this.loop = loop;
         this.dialer = dialer;
-        long replaceNanos = TimeUnit.MILLISECONDS.toNanos(limits.replaceWithinMillis());
-        long shortest = Math.min(replaceNanos, TimeUnit.MILLISECONDS.toNanos(limits.requestTimeoutMillis()));
-        keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(limits.keepAliveMillis());
-        tickNanos = Math.min(keepAliveNanos, Math.max(MIN_TICK_NANOS, shortest / TICKS));
-        probeNanos = Math.min(keepAliveNanos, replaceNanos / 2);
-        // Earlier if requests would time out first, but a server may always hesitate for a moment.
-        silenceNanos = Math.min(replaceNanos, Math.max(shortest, TimeUnit.SECONDS.toNanos(1))) / 4;
+        times = new LinkTimes(limits);
         pending = new PendingRequests(loop, () -> loop.nanoTime() - status.transferNanos(), this::timeOut);
         retryNanos = loop.nanoTime();
         spareRetryNanos = retryNanos;
@@ -141,7 +124,7 @@ public final class ServerLink implements RaftService {
 
     /** @param group empty unless groups share this link */
     CompletableFuture<ClientResponse> submit(String group, ClientRequest request, ClientRequest form) {
-        PendingRequest sent = new PendingRequest(lastId.incrementAndGet(), request, form, timeoutMillis(request));
+        PendingRequest sent = new PendingRequest(lastId.incrementAndGet(), request, form, times.timeoutMillis(request));
         sent.setGroup(group);
         if (sent.size() > limits.maxFrameBytes()) {
             return CompletableFuture.completedFuture(new ClientResponse.Invalid("the request has " + sent.size()
@@ -155,17 +138,6 @@ public final class ServerLink implements RaftService {
             rejectSubmitted("the network threads have ended");
         }
         return sent;
-    }
-
-    /** A read may wait at the server for its own timeout. It ends here after that time, in case the response was lost. */
-    private long timeoutMillis(ClientRequest request) {
-        if (RequestKind.of(request) == RequestKind.UPKEEP) {
-            // A late response still renews a session, whose TTL is three times the time for a replacement.
-            return Math.max(limits.requestTimeoutMillis(), 3 * limits.replaceWithinMillis());
-        }
-        long longest = Long.MAX_VALUE / 2 - limits.requestTimeoutMillis();
-        return Math.min(MAX_READ_MILLIS, Math.min(longest, PendingRequest.waitMillis(request)))
-                + limits.requestTimeoutMillis();
     }
 
     @Override
@@ -364,7 +336,7 @@ public final class ServerLink implements RaftService {
     private void tickSoon() {
         if (!isTicking) {
             lastTickNanos = loop.nanoTime();
-            scheduleTick(tickNanos, true);
+            scheduleTick(times.tickNanos, true);
         }
     }
 
@@ -392,7 +364,7 @@ public final class ServerLink implements RaftService {
         if (probe != 0 && spare.monitor.hasAnswered(probe)) {
             status = new LinkStatus(status.transferNanos(), status.replacements() + 1, "");
             loseMain("the link dropped the connection, or stalled; a new connection has replaced it");
-        } else if (main.monitor.isSilentFor(MAX_SILENT_KEEP_ALIVES * keepAliveNanos)) {
+        } else if (main.monitor.isSilentFor(MAX_SILENT_KEEP_ALIVES * times.keepAliveNanos)) {
             loseMain("the server is silent");
         } else {
             tendSpare(now, isSilent);
@@ -425,7 +397,7 @@ public final class ServerLink implements RaftService {
             if (isNeeded && now - spareRetryNanos >= 0) {
                 spare = new Lane(true);
             }
-        } else if (clearTicks >= TICKS) {
+        } else if (clearTicks >= LinkTimes.TICKS) {
             closeSpare();
         } else if (isOpen(spare)) {
             spare.monitor.tick(now);
@@ -441,7 +413,7 @@ public final class ServerLink implements RaftService {
         copyUpkeep();
         if (probe == 0 && main.monitor.isSilent()) {
             probe = spare.ping(0);
-        } else if (spare.monitor.wantsPing() || spare.monitor.nanosSincePing(now) >= probeNanos) {
+        } else if (spare.monitor.wantsPing() || spare.monitor.nanosSincePing(now) >= times.probeNanos) {
             spare.ping(0);
         }
         spare.connection.flush();
@@ -454,7 +426,7 @@ public final class ServerLink implements RaftService {
         if (isIdle) {
             monitor.allAnswered();
         }
-        long interval = isIdle ? keepAliveNanos : monitor.probeIntervalNanos(probeNanos);
+        long interval = isIdle ? times.keepAliveNanos : monitor.probeIntervalNanos(times.probeNanos);
         long untilPing = interval - monitor.nanosSincePing(now);
         if (untilPing <= 0 && isIdle && closesWhenIdle && idleKeepAlives++ == MAX_IDLE_KEEP_ALIVES) {
             closeSpare();
@@ -466,7 +438,7 @@ public final class ServerLink implements RaftService {
         }
         sendBacklog(false);
         boolean isBusy = monitor.awaitsPong() || spare != null;
-        scheduleTick(isBusy ? tickNanos : Math.max(1, untilPing), isBusy);
+        scheduleTick(isBusy ? times.tickNanos : Math.max(1, untilPing), isBusy);
     }
 
     // ---- the end of a connection -----------------------------------------------------------------------------------
@@ -552,7 +524,7 @@ public final class ServerLink implements RaftService {
 
         @Override
         public void opened() {
-            monitor = new LinkMonitor(loop, tickNanos, silenceNanos);
+            monitor = new LinkMonitor(loop, times.tickNanos, times.silenceNanos);
             if (this == main) {
                 whyNotSent = QUEUED;
                 sendBacklog(true);
@@ -594,7 +566,7 @@ public final class ServerLink implements RaftService {
             long delayNanos = TimeUnit.MILLISECONDS.toNanos(retryMillis);
             if (this == spare) {
                 spareFailure = reason;
-                spareRetryNanos = loop.nanoTime() + Math.max(delayNanos, silenceNanos / 2);
+                spareRetryNanos = loop.nanoTime() + Math.max(delayNanos, times.silenceNanos / 2);
                 closeSpare();
             } else if (this == main) {
                 if (retryMillis > 0 || monitor == null) {

@@ -15,6 +15,9 @@ module io.balsa.statemachine {
     exports io.balsa.statemachine.session;
     exports io.balsa.statemachine.tracing;
     exports io.balsa.statemachine.transaction;
+    // For its blocking writes.
+    exports io.balsa.statemachine.client.engine to
+            io.balsa.cap;
     // Which calls the methods of generated classes by reflection.
     exports io.balsa.statemachine.proto to
             com.google.protobuf;

@@ -3,6 +3,7 @@ package io.balsa.cap;
 import io.balsa.cap.availability.DegradableReads;
 import io.balsa.cap.availability.DegradedException;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.engine.BlockingCall;
 import io.balsa.statemachine.session.CompareAndSetResult;
 import io.balsa.statemachine.session.Expected;
 import io.balsa.statemachine.session.KeyChangeListener;
@@ -126,7 +127,7 @@ final class LeveledKeyValues implements KeyValues {
 
     @Override
     public long put(String key, byte[] value) {
-        return GuardedCalls.await(putAsync(key, value));
+        return awaitWrite(() -> putAsync(key, value));
     }
 
     @Override
@@ -141,7 +142,7 @@ final class LeveledKeyValues implements KeyValues {
 
     @Override
     public long put(String key, byte[] value, Lifetime lifetime) {
-        return GuardedCalls.await(putAsync(key, value, lifetime));
+        return awaitWrite(() -> putAsync(key, value, lifetime));
     }
 
     @Override
@@ -151,7 +152,7 @@ final class LeveledKeyValues implements KeyValues {
 
     @Override
     public boolean delete(String key) {
-        return GuardedCalls.await(deleteAsync(key));
+        return awaitWrite(() -> deleteAsync(key));
     }
 
     @Override
@@ -161,7 +162,7 @@ final class LeveledKeyValues implements KeyValues {
 
     @Override
     public long deletePrefix(String prefix) {
-        return GuardedCalls.await(deletePrefixAsync(prefix));
+        return awaitWrite(() -> deletePrefixAsync(prefix));
     }
 
     @Override
@@ -171,7 +172,7 @@ final class LeveledKeyValues implements KeyValues {
 
     @Override
     public CompareAndSetResult compareAndSet(String key, Expected expected, byte[] newValue) {
-        return GuardedCalls.await(compareAndSetAsync(key, expected, newValue));
+        return awaitWrite(() -> compareAndSetAsync(key, expected, newValue));
     }
 
     @Override
@@ -181,13 +182,17 @@ final class LeveledKeyValues implements KeyValues {
 
     @Override
     public CompareAndSetResult compareAndSet(String key, Expected expected, byte[] newValue, Lifetime lifetime) {
-        return GuardedCalls.await(compareAndSetAsync(key, expected, newValue, lifetime));
+        return awaitWrite(() -> compareAndSetAsync(key, expected, newValue, lifetime));
     }
 
     @Override
     public CompletableFuture<CompareAndSetResult> compareAndSetAsync(
             String key, Expected expected, byte[] newValue, Lifetime lifetime) {
         return write(() -> values.compareAndSetAsync(key, expected, newValue, lifetime));
+    }
+
+    private static <T> T awaitWrite(Supplier<CompletableFuture<T>> write) {
+        return BlockingCall.run(() -> GuardedCalls.await(write.get()));
     }
 
     private <T> CompletableFuture<T> write(Supplier<CompletableFuture<T>> request) {

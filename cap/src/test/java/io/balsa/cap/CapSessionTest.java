@@ -19,6 +19,7 @@ import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.transaction.TransactionId;
 import io.balsa.statemachine.transaction.Transactions;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +106,28 @@ class CapSessionTest {
     private void reconnect() {
         cluster.reconnect(cutOff);
         cutOff = "";
+    }
+
+    @Test
+    void aBlockingWriteThatWaitsForATwoPhaseCommitHoldsUpNoOtherThread() throws Exception {
+        start();
+        try (Session shared = open("n1");
+                CapSession session = new CapSession(shared, manager("n1"))) {
+            String group = shared.participant().identify().get();
+            TransactionId stuck = new TransactionId("f".repeat(32), 7, 1);
+            shared.participant()
+                    .prepare(group, stuck, List.of(), List.of(Transactions.put("locked", "")))
+                    .get();
+            FutureTask<Long> blocked =
+                    new FutureTask<>(() -> session.keyValues().put("locked", "value"));
+            Thread writer = new Thread(blocked);
+            writer.start();
+            await().until(() -> writer.getState() == Thread.State.TIMED_WAITING);
+
+            long overtaking = session.keyValues().put("free", "value");
+            shared.participant().finish(group, stuck, false).get();
+            assertThat(blocked.get()).isGreaterThan(overtaking);
+        }
     }
 
     @Test

@@ -9,7 +9,12 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.statemachine.client.engine.BlockingCall;
 import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.transaction.LockedException;
+import io.balsa.statemachine.transaction.Participant;
+import io.balsa.statemachine.transaction.TransactionId;
+import io.balsa.statemachine.transaction.Transactions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +120,103 @@ class CommandOrderTest {
 
         assertThat(time.await(put(session, "key", "value"))).isPositive();
         assertThat(waiting).isNotDone();
+    }
+
+    /** Prepares a two-phase commit on the key and the counter "locked", and returns its rollback. */
+    private Runnable lock() {
+        Participant participant = open(cluster).participant();
+        String group = time.await(participant.identify());
+        TransactionId id = new TransactionId("f".repeat(32), 7, 1);
+        time.await(participant.prepare(
+                group,
+                id,
+                List.of(),
+                List.of(Transactions.put("locked", ""), Transactions.add(Transactions.counter("locked"), 1))));
+        return () -> time.await(participant.finish(group, id, false));
+    }
+
+    @Test
+    void anAsynchronousWriteKeepsItsPlaceWhileItIsBlocked() {
+        Runnable unlock = lock();
+        Session session = open(cluster);
+        CompletableFuture<Long> blocked = put(session, "locked", "value");
+        CompletableFuture<Long> later = put(session, "free", "value");
+        time.advance(1_000);
+        unlock.run();
+
+        assertThat(time.await(later)).isGreaterThan(time.await(blocked));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void blockingCallsThatAreOvertakenTakeEffectOnce(long seed) {
+        Runnable unlock = lock();
+        Session session = open(unreliable(new SplittableRandom(seed)));
+        long sum = whileAdding(session, 20, () -> {
+            time.advance(1_000);
+            List<CompletableFuture<Long>> writes = IntStream.range(0, 20)
+                    .mapToObj(i -> put(session, "free", "value"))
+                    .toList();
+            assertThat(writes.stream().map(time::await).toList()).isSorted();
+            unlock.run();
+        });
+
+        assertThat(sum).isEqualTo(20);
+    }
+
+    /** Runs a task while blocking calls each add 1 to the locked counter, and returns their highest result. */
+    private long whileAdding(Session session, int calls, Runnable task) {
+        if (calls == 0) {
+            task.run();
+            return 0;
+        }
+        return BlockingCall.run(() -> {
+            CompletableFuture<CounterUpdate> added = session.counters().addAsync("locked", 1);
+            return Math.max(
+                    whileAdding(session, calls - 1, task), time.await(added).after());
+        });
+    }
+
+    @Test
+    void aBlockingCallThatStaysBlockedNamesTheKey() {
+        lock();
+        Session session = open(cluster);
+
+        assertThatThrownBy(() -> BlockingCall.run(() -> time.await(put(session, "locked", "value"))))
+                .hasCauseInstanceOf(LockedException.class)
+                .hasMessageContaining("needs 'locked'");
+    }
+
+    /** As after an interrupt. */
+    @Test
+    void aBlockingCallThatHasReturnedIsNotRetriedAfterALaterOne() {
+        Runnable unlock = lock();
+        Session session = open(cluster);
+        CompletableFuture<?> unused = BlockingCall.run(() -> {
+            CompletableFuture<Long> abandoned = put(session, "locked", "starting");
+            time.advance(1_000);
+            return abandoned;
+        });
+        unlock.run();
+        time.await(put(session, "locked", "ready"));
+        time.advance(1_000);
+
+        assertThat(get("locked").orElseThrow().text()).isEqualTo("ready");
+    }
+
+    /** The HTTP port shares one among all its callers. */
+    @Test
+    void aBlockedWriteOfAStateClientHoldsUpNothing() {
+        lock();
+        StateClient client = StateClient.over(cluster.client(), SessionOptions.defaults(), time);
+        // This opens its session, which later commands then use.
+        time.await(client.transaction()
+                .then(Transactions.acquire(LockRequest.exclusive("lock", MINUTE)))
+                .commitAsync());
+        CompletableFuture<Long> blocked = client.keyValues().putAsync("locked", new byte[1]);
+
+        assertThat(time.await(client.keyValues().putAsync("free", new byte[1]))).isPositive();
+        assertThat(blocked).isNotDone();
     }
 
     @Test

@@ -31,7 +31,7 @@ public abstract class Entrant extends CallQueue.Entry {
         FINAL,
         /** This copy was not executed, since its predecessor is missing. */
         OUT_OF_ORDER,
-        /** This copy was not executed, since something is in its way for now. The commands behind it wait too. */
+        /** This copy was not executed, since something is in its way for now. The commands behind it wait too, unless it {@linkplain Entrant#yieldsWhenBlocked yields}. */
         BLOCKED,
         /** This copy was not executed, and no later one will be: the session has expired. */
         NO_SESSION
@@ -40,6 +40,11 @@ public abstract class Entrant extends CallQueue.Entry {
     /** The time after which it fails however the commands before it progress; {@link #NO_FIXED_TIMEOUT} for the timeout of the window. */
     protected long fixedTimeoutNanos() {
         return NO_FIXED_TIMEOUT;
+    }
+
+    /** Whether it fails as busy as soon as it is {@linkplain Verdict#BLOCKED blocked}, so that later commands go on. It may then enter again. */
+    protected boolean yieldsWhenBlocked() {
+        return false;
     }
 
     protected abstract Rank rank();

@@ -94,7 +94,8 @@ final class WindowCall extends Call<ClientResponse.Applied> {
             // A slow link sends upkeep twice, and the other copy may still be applied.
             return new ClientResponse.Unknown(reason);
         }
-        givesUp = verdict == Entrant.Verdict.BLOCKED && order.isBlockedTooLong(this) && entrant.hasTimeout();
+        givesUp = verdict == Entrant.Verdict.BLOCKED
+                && (entrant.yieldsWhenBlocked() || (order.isBlockedTooLong(this) && entrant.hasTimeout()));
         return new ClientResponse.Busy(reason);
     }
 

@@ -35,6 +35,7 @@ public final class Sender {
     private final Capacity upkeepCapacity = new Capacity("renewals and releases");
     // Owned by the loop.
     private final CommandWindow withoutSession;
+    private CompletableFuture<Void> lastRetry = CompletableFuture.completedFuture(null);
 
     Sender(Engine engine) {
         this.engine = engine;
@@ -44,7 +45,7 @@ public final class Sender {
 
     /** Sends a command until the request timeout. It is rejected at once if the commands that are not complete exceed their {@link Capacity}. */
     public CompletableFuture<Outcome> submit(Operation operation) {
-        return submit(operation, operation.isUpkeep() ? upkeepCapacity : capacity);
+        return submit(operation, operation.isUpkeep() ? upkeepCapacity : capacity, BlockingCall.claim());
     }
 
     /** Sends a command and waits for its result. It needs no capacity, since its thread is blocked. */
@@ -52,12 +53,17 @@ public final class Sender {
         if (Thread.currentThread().isInterrupted()) {
             throw new NotAppliedException(operation.what() + " was not sent: the calling thread was interrupted");
         }
-        return await(submit(operation, null), operation.what());
+        BlockingCall call = new BlockingCall();
+        try {
+            return await(submit(operation, null, call), operation.what());
+        } finally {
+            call.returned();
+        }
     }
 
     /** Like {@link #call}, for a command that releases something: it is also sent by an interrupted thread. */
     public Outcome giveBack(Operation operation) {
-        return awaitInAnyCase(submit(operation, null), operation.what());
+        return awaitInAnyCase(submit(operation, null, null), operation.what());
     }
 
     /** Sends a command until it is applied or the current session ends. */
@@ -85,14 +91,17 @@ public final class Sender {
         return CallQueue.stuck(what);
     }
 
-    /** @param charged null if the command needs no capacity */
-    private CompletableFuture<Outcome> submit(Operation operation, Capacity charged) {
+    /**
+     * @param charged null if the command needs no capacity
+     * @param call null if the command must keep its place in the order
+     */
+    private CompletableFuture<Outcome> submit(Operation operation, Capacity charged, BlockingCall call) {
         Command.Builder command = operation.build();
         Optional<? extends RequestException> rejection = rejection(operation, command);
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(rejection.get());
         }
-        Sending sending = new Sending(engine, operation, command, charged);
+        Sending sending = new Sending(engine, operation, command, charged, call);
         if (charged != null && !charged.tryAcquire(sending.bytes())) {
             return CompletableFuture.failedFuture(charged.rejection(operation.what()));
         }
@@ -161,6 +170,18 @@ public final class Sender {
 
     CommandWindow withoutSession() {
         return withoutSession;
+    }
+
+    /**
+     * Retries the commands that have yielded, one at a time. Each that is still blocked delays the commands behind it by a round trip.
+     *
+     * @return to be completed when this retry is over
+     */
+    CompletableFuture<Void> retryInTurn(Runnable retry) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        engine.loop().when(lastRetry, (done, failure) -> retry.run());
+        lastRetry = over;
+        return over;
     }
 
     /** Makes the close wait for a release whose command is submitted later. Only in the loop. */

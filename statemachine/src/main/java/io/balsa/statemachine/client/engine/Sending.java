@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
  * caller relied on. Owned by the loop after its construction.
  */
 final class Sending extends Entrant implements SessionSuccession.Waiter, Dependents.Dependent, Unfinished.Call {
-    /** While a transaction over several groups holds a key or counter of a command that has no place in an order. */
+    /** For a command that keeps no place in an order, while a two-phase commit or a limit is in its way. */
     private static final Backoff LOCKED_RETRIES = Backoff.ofMillis(2, 200);
 
     private final Engine engine;
@@ -39,6 +39,9 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
 
     /** Null if it needs none. */
     private final Capacity capacity;
+
+    /** Null for an asynchronous call. */
+    private final BlockingCall blocking;
 
     private final Executor caller;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -66,14 +69,17 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
     private int lockedRetries;
     private long firstLockedNanos;
 
+    /** Of {@link Sender#retryInTurn}; null if it has never yielded. */
+    private CompletableFuture<Void> turn;
+
     /** A command for whichever session is open. */
-    Sending(Engine engine, Operation operation, Command.Builder command, Capacity capacity) {
-        this(engine, operation, command, Retry.UNTIL_TIMEOUT, capacity, null);
+    Sending(Engine engine, Operation operation, Command.Builder command, Capacity capacity, BlockingCall blocking) {
+        this(engine, operation, command, Retry.UNTIL_TIMEOUT, capacity, blocking, null);
     }
 
     /** A command for this session only; see {@link ClusterSession#send}. */
     Sending(Engine engine, Operation operation, Retry retry, ClusterSession session, BooleanSupplier isWanted) {
-        this(engine, operation, operation.build(), retry, null, session);
+        this(engine, operation, operation.build(), retry, null, null, session);
         this.isWanted = isWanted;
     }
 
@@ -83,6 +89,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
             Command.Builder command,
             Retry retry,
             Capacity capacity,
+            BlockingCall blocking,
             ClusterSession pinned) {
         this.engine = engine;
         this.operation = operation;
@@ -91,6 +98,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         this.rank = CommandKinds.rankOf(operation, command);
         this.retry = retry;
         this.capacity = capacity;
+        this.blocking = blocking;
         this.session = pinned;
         this.needsSession = !engine.opensOnDemand() || CommandKinds.needsSession(command);
         this.caller = engine.options().tracing().here();
@@ -265,6 +273,12 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         };
     }
 
+    /** A client that opens its session on demand promises no order. */
+    @Override
+    protected boolean yieldsWhenBlocked() {
+        return hasTimeout() && (blocking != null || engine.opensOnDemand());
+    }
+
     @Override
     protected boolean outlastsTimeout(boolean isInDoubt) {
         return retry == Retry.UNTIL_RESPONSE || (retry == Retry.UNTIL_KNOWN && isInDoubt);
@@ -293,13 +307,16 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
             Outcome known = new Outcome(response.index(), result, sentNanos, id);
             finish();
             outcome.complete(known);
-        } else if (result.getError().getCode() != Error.Code.LOCKED || !waitsForTransaction()) {
+        } else if (Failures.isLimitOfResults(result.getError())) {
+            yieldOrFail(result.getError());
+        } else if (result.getError().getCode() != Error.Code.LOCKED || !retriesLater(this::retry)) {
             fail(Failures.ofRefusal(operation.what(), result.getError()));
         }
     }
 
-    /** Sends the command again after a delay, under another number, since the cluster stores the rejection. Returns false if there is no time. */
-    private boolean waitsForTransaction() {
+    /** Schedules the retry of a command that was certainly not applied under its number. Returns false if there is no time. */
+    private boolean retriesLater(Runnable task) {
+        endTurn();
         if (lockedRetries == 0) {
             firstLockedNanos = sinceNanos;
         }
@@ -308,8 +325,37 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
             return false;
         }
         rejection = null;
-        pause(delayNanos, this::route);
+        pause(delayNanos, task);
         return true;
+    }
+
+    /** Lets later commands pass, if they owe this one no order, and retries behind them. */
+    private void yieldOrFail(Error obstacle) {
+        Runnable inTurn = () -> {
+            if (CallQueue.isTooLate(timeoutNanos() - (nanoTime() - firstLockedNanos), timeoutNanos())) {
+                fail(Failures.ofRefusal(operation.what(), obstacle));
+            } else if (isWaiting()) {
+                retry();
+            }
+        };
+        if (!yieldsWhenBlocked() || !retriesLater(() -> turn = engine.commands().retryInTurn(inTurn))) {
+            fail(Failures.ofRefusal(operation.what(), obstacle));
+        }
+    }
+
+    private void retry() {
+        if (blocking != null && blocking.hasReturned()) {
+            // Under a new number it could follow the next command of its own thread.
+            fail(new NotAppliedException(operation.what() + " was not retried: its caller has given up"));
+        } else {
+            route();
+        }
+    }
+
+    private void endTurn() {
+        if (turn != null) {
+            turn.complete(null);
+        }
     }
 
     @Override
@@ -328,7 +374,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         } else if (session != null && isCutOff()) {
             fail(session.cutOff(operation.what(), failure));
         } else if (failure instanceof BusyException && blockage != null) {
-            fail(Failures.ofRefusal(operation.what(), blockage));
+            yieldOrFail(blockage);
         } else {
             fail(Failures.ofCommand(operation.what(), failure));
         }
@@ -353,6 +399,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
     }
 
     private void finish() {
+        endTurn();
         if (engine.unfinished().remove(this) && capacity != null) {
             capacity.release(bytes);
         }

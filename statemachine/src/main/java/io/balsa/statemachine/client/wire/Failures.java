@@ -163,6 +163,12 @@ public final class Failures {
                 + (needsDeletion ? "; a retry helps only after some were deleted" : "; try again later"));
     }
 
+    /** Whether a command was rejected only because large results of earlier ones are not acknowledged yet. */
+    public static boolean isLimitOfResults(io.balsa.statemachine.proto.Error error) {
+        return error.getCode() == io.balsa.statemachine.proto.Error.Code.LIMIT
+                && error.getMessage().startsWith("the results that clients did not acknowledge");
+    }
+
     /** The first cause of a failure, without the texts that callers added to it. */
     public static String reason(Throwable failure) {
         Throwable cause = unwrap(failure);

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.client;
 
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.statemachine.client.features.PartialList;
 import io.balsa.statemachine.client.features.SessionLocks;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.LockWire;
@@ -89,6 +90,7 @@ final class BackgroundClasses {
                 RegisteredService.class,
                 ServiceInstance.class);
         FullHeap.prepare(
+                PartialList.class,
                 KeyChange.class,
                 KeyChanges.class,
                 io.balsa.statemachine.session.ServiceEvent.class,

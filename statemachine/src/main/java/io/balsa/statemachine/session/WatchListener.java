@@ -16,7 +16,7 @@ public interface WatchListener {
      * Called when the watch has failed, and after that no other method is called. Not called if the watch is closed.
      *
      * @param cause the session was closed, the cluster refused the request ({@link InvalidRequestException}), which servers of an older
-     *     version do, or a method of this listener threw the cause of this exception
+     *     version do, the watched data does not fit into the heap (the same exception), or a method of this listener threw the cause of this exception
      */
     default void onEnd(RequestException cause) {}
 }

@@ -36,12 +36,12 @@ public final class KeyPages {
     private final Engine engine;
     private final KeyRange range;
     private final ReadConsistency consistency;
-    private final List<KeyInfo> keys = new ArrayList<>();
+    private PartialList<List<KeyInfo>> keys;
     private boolean onlyCounts;
     private long counted;
     private KeyRange rest;
     private int beginnings = 1;
-    private boolean isAtOneRevision = true;
+    private boolean isAtOneRevision;
     private boolean isSnapshotRead;
     private boolean isConfirmed = true;
 
@@ -49,7 +49,7 @@ public final class KeyPages {
         this.engine = engine;
         this.range = range;
         this.consistency = consistency;
-        this.rest = range;
+        reset();
     }
 
     /** For {@link #count}. */
@@ -77,7 +77,7 @@ public final class KeyPages {
         while (!isThrough) {
             isThrough = engine.commands().await(next(), what());
         }
-        return keys;
+        return keys.get();
     }
 
     public CompletableFuture<List<KeyInfo>> all() {
@@ -86,7 +86,7 @@ public final class KeyPages {
         while (page.isDone() && !page.isCompletedExceptionally() && !page.join()) {
             page = next();
         }
-        return page.thenCompose(isThrough -> isThrough ? CompletableFuture.completedFuture(keys) : all());
+        return page.thenCompose(isThrough -> isThrough ? CompletableFuture.completedFuture(keys.get()) : all());
     }
 
     /** The revision of the whole list. 0 if a server of an older version has answered a part of it. */
@@ -96,7 +96,7 @@ public final class KeyPages {
 
     /** The number of keys. */
     long count() {
-        return counted + keys.size();
+        return counted;
     }
 
     private String what() {
@@ -122,15 +122,15 @@ public final class KeyPages {
                             && range.revision() == 0
                             && beginnings < MAX_BEGINNINGS) {
                         beginnings++;
-                        beginAgain();
+                        reset();
                         return false;
                     }
                     throw new CompletionException(Failures.unwrap(failure));
                 });
     }
 
-    private void beginAgain() {
-        keys.clear();
+    private void reset() {
+        keys = new PartialList<>(what(), new ArrayList<>());
         counted = 0;
         rest = range;
         isAtOneRevision = true;
@@ -143,7 +143,7 @@ public final class KeyPages {
         if (onlyCounts && list.getShownRevision() == 0) {
             // A server of an older version has answered with the keys themselves.
             onlyCounts = false;
-            beginAgain();
+            reset();
             return false;
         }
         boolean isFirst = rest.afterKey().equals(range.afterKey());
@@ -154,12 +154,18 @@ public final class KeyPages {
         if (onlyCounts) {
             counted += list.getCount();
         } else {
-            keys.addAll(keysOf(list, range));
+            List<KeyInfo> page = keysOf(list, range);
+            keys.get().addAll(page);
+            counted += page.size();
         }
-        if (!hasMore(list, range) || keys.size() >= range.limit()) {
+        int listed = keys.get().size();
+        if (!hasMore(list, range) || listed >= range.limit()) {
             return true;
         }
-        rest = rest.after(lastKey(list)).first(range.limit() - keys.size());
+        if (listed > 0) {
+            keys.expectMore(list.getKeysCount(), list.getSerializedSize());
+        }
+        rest = rest.after(lastKey(list)).first(range.limit() - listed);
         return false;
     }
 

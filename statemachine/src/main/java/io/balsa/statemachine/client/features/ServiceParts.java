@@ -45,7 +45,7 @@ public final class ServiceParts {
     private final ReadConsistency consistency;
     private final String what;
     private final Supplier<Function<RegisteredService, Optional<RegisteredService>>> filters;
-    private final TreeMap<Key, RegisteredService> services = new TreeMap<>();
+    private PartialList<TreeMap<Key, RegisteredService>> services;
     private Function<RegisteredService, Optional<RegisteredService>> filter = Optional::of;
     private long firstIndex;
     private int attempts = 1;
@@ -104,7 +104,7 @@ public final class ServiceParts {
     }
 
     private CompletableFuture<ServiceList> begin() {
-        services.clear();
+        services = new PartialList<>(what, new TreeMap<>());
         filter = filters.get();
         firstIndex = 0;
         ListServices first =
@@ -134,11 +134,13 @@ public final class ServiceParts {
         list.getServicesList().forEach(this::put);
         if (!list.getHasMore()) {
             list.getChangesList().forEach(this::correct);
-            return CompletableFuture.completedFuture(new ServiceList(List.copyOf(services.values()), list.getIndex()));
+            return CompletableFuture.completedFuture(
+                    new ServiceList(List.copyOf(services.get().values()), list.getIndex()));
         }
         if (firstIndex == 0) {
             firstIndex = list.getIndex();
         }
+        services.expectMore(list.getServicesCount(), list.getSerializedSize());
         Key last = Key.of(list.getServices(list.getServicesCount() - 1));
         // Any server can answer that has reached the index of the first part.
         return ask(
@@ -163,13 +165,14 @@ public final class ServiceParts {
     private void put(io.balsa.statemachine.proto.RegisteredService service) {
         Key key = Key.of(service);
         filter.apply(Wire.registered(service))
-                .ifPresentOrElse(kept -> services.put(key, kept), () -> services.remove(key));
+                .ifPresentOrElse(kept -> services.get().put(key, kept), () -> services.get()
+                        .remove(key));
     }
 
     private void correct(ServiceEvent change) {
         switch (change.getKind()) {
             case REGISTERED, UPDATED -> put(change.getService());
-            case DEREGISTERED, EXPIRED -> services.remove(Key.of(change.getService()));
+            case DEREGISTERED, EXPIRED -> services.get().remove(Key.of(change.getService()));
             case UNSPECIFIED, UNRECOGNIZED -> throw Wire.unexpected(what, change.getKind());
         }
     }

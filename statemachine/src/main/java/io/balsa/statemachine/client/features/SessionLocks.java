@@ -164,26 +164,27 @@ public final class SessionLocks implements Locks {
 
     @Override
     public List<LockInfo> list(String prefix, int most) {
-        List<LockInfo> locks = new ArrayList<>();
         String what = whatList(prefix);
+        PartialList<List<LockInfo>> locks = new PartialList<>(what, new ArrayList<>());
         boolean more = most > 0;
         while (more) {
-            LockList page = engine.commands().await(page(prefix, lastName(locks)), what);
-            more = add(page, locks, what) && locks.size() < most;
+            LockList page = engine.commands().await(page(prefix, lastName(locks.get())), what);
+            more = add(page, locks, what) && locks.get().size() < most;
         }
-        return locks.size() > most ? locks.subList(0, most) : locks;
+        List<LockInfo> all = locks.get();
+        return all.size() > most ? all.subList(0, most) : all;
     }
 
     @Override
     public CompletableFuture<List<LockInfo>> listAsync(String prefix) {
-        return deliver(rest(prefix, new ArrayList<>()));
+        return deliver(rest(prefix, new PartialList<>(whatList(prefix), new ArrayList<>())));
     }
 
-    private CompletableFuture<List<LockInfo>> rest(String prefix, List<LockInfo> locks) {
-        return page(prefix, lastName(locks))
+    private CompletableFuture<List<LockInfo>> rest(String prefix, PartialList<List<LockInfo>> locks) {
+        return page(prefix, lastName(locks.get()))
                 .thenCompose(page -> add(page, locks, whatList(prefix))
                         ? rest(prefix, locks)
-                        : CompletableFuture.completedFuture(locks));
+                        : CompletableFuture.completedFuture(locks.get()));
     }
 
     private CompletableFuture<LockList> page(String prefix, String afterName) {
@@ -206,9 +207,16 @@ public final class SessionLocks implements Locks {
     }
 
     /** @return whether there is another page */
-    private static boolean add(LockList page, List<LockInfo> locks, String what) {
-        page.getLocksList().forEach(state -> locks.add(LockWire.info(state.getName(), state, what)));
-        return page.getMore() && page.getLocksCount() > 0;
+    private static boolean add(LockList page, PartialList<List<LockInfo>> locks, String what) {
+        for (var state : page.getLocksList()) {
+            LockInfo lock = LockWire.info(state.getName(), state, what);
+            locks.get().add(lock);
+        }
+        boolean hasMore = page.getMore() && page.getLocksCount() > 0;
+        if (hasMore) {
+            locks.expectMore(page.getLocksCount(), page.getSerializedSize());
+        }
+        return hasMore;
     }
 
     private static String whatList(String prefix) {

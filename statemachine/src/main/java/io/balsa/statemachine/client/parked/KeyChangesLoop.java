@@ -1,9 +1,11 @@
 package io.balsa.statemachine.client.parked;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.features.KeyPages;
+import io.balsa.statemachine.client.features.PartialList;
 import io.balsa.statemachine.client.wire.Failures;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
@@ -56,8 +58,8 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
     /** The number of events in the chunks so far of the entry after {@link #revision}. */
     private int chunkedEvents;
 
-    /** Their changes, since a listener gets those of one entry together. */
-    private List<KeyChange> chunkedChanges = List.of();
+    /** Their changes, since a listener gets those of one entry together; null without chunks. */
+    private PartialList<List<KeyChange>> chunkedChanges;
 
     /**
      * Each write has a higher revision than all before, and each deletion leaves fewer keys. So two lists with the same summary are equal.
@@ -154,7 +156,7 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
 
     private void dropChunks() {
         chunkedEvents = 0;
-        chunkedChanges = List.of();
+        chunkedChanges = null;
     }
 
     @Override
@@ -251,7 +253,11 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
                 .toList();
         if (events.hasChunk()) {
             told = Optional.empty();
-            takeChunk(changes, events);
+            if (!takeChunk(changes, events)) {
+                listAgain(KeyChanges.Kind.HISTORY_TOO_SHORT);
+                askAnew();
+                return;
+            }
         } else if (!changes.isEmpty()) {
             told = Optional.empty();
             listener.onChanges(new KeyChanges(KeyChanges.Kind.CHANGES, changes, events.getThroughRevision()));
@@ -262,24 +268,33 @@ public final class KeyChangesLoop extends WatchLoop implements KeyWatch {
         }
     }
 
-    private void takeChunk(List<KeyChange> changes, KeyEvents events) {
+    /** Returns false if the changes of the entry do not fit into the heap. */
+    private boolean takeChunk(List<KeyChange> changes, KeyEvents events) {
         boolean isLast = events.getChunk().getIsLast();
         long entry = events.getThroughRevision() + (isLast ? 0 : 1);
         if (chunkedEvents == 0) {
-            chunkedChanges = new ArrayList<>();
+            chunkedChanges = new PartialList<>("a change for " + what(), new ArrayList<>());
+        }
+        List<KeyChange> gathered;
+        try {
+            gathered = chunkedChanges.get();
+        } catch (NotAppliedException dropped) {
+            return false;
         }
         chunkedEvents += events.getEventsCount();
         if (listener instanceof PacedListener.OfKeys paced) {
             paced.onChunk(new KeyChanges(KeyChanges.Kind.CHANGES, changes, entry), isLast);
         } else {
-            chunkedChanges.addAll(changes);
+            gathered.addAll(changes);
+            chunkedChanges.expectMore(changes.size(), events.getSerializedSize());
         }
         if (isLast) {
-            List<KeyChange> all = List.copyOf(chunkedChanges);
+            List<KeyChange> all = List.copyOf(gathered);
             dropChunks();
             if (!all.isEmpty()) {
                 listener.onChanges(new KeyChanges(KeyChanges.Kind.CHANGES, all, entry));
             }
         }
+        return true;
     }
 }

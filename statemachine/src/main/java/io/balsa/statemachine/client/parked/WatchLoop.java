@@ -49,6 +49,7 @@ abstract class WatchLoop implements Dependents.Dependent {
     private static final Log LOG = Log.of(WatchLoop.class);
     private static final FullHeap.Message RESTARTS =
             new FullHeap.Message(LOG, "{} restarts with the current state, since the heap was full");
+    private static final FullHeap.Message RETRIES = new FullHeap.Message(LOG, "{} retries, since the heap was full");
     private static final FullHeap.Message LISTENER_FAILED = new FullHeap.Message(LOG, "{} ends: the listener failed");
 
     /** Answers that may wait for the listener. The server keeps the others. */
@@ -399,7 +400,7 @@ abstract class WatchLoop implements Dependents.Dependent {
         }
         Throwable cause = Failures.unwrap(failure);
         if (goesOn() && cause instanceof InvalidRequestException refused) {
-            // The cluster would refuse it each time.
+            // A retry would fail too.
             end(refused);
             return;
         }
@@ -412,7 +413,9 @@ abstract class WatchLoop implements Dependents.Dependent {
             isDenied = true;
             LOG.warn("{} waits for the right to read: {}", what, cause.getMessage());
         }
-        if (goesOn()) {
+        if (goesOn() && FullHeap.caused(cause)) {
+            RETRIES.log(what, cause);
+        } else if (goesOn()) {
             LOG.debug("{} of session {}: {}", what, engine.id(), failure.getMessage());
         }
         if (cause instanceof OlderServerException) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The application's state as its node sees it: on which threads it runs, and who is told of its progress and its failures. */
@@ -257,8 +258,17 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             reply.complete(reads.run(query) instanceof GroupQueries.Result result ? result.bytes() : EMPTY);
             return;
         }
+        runQuery(() -> reads.runReporting(query, () -> machine.read(query, reply)));
+    }
+
+    @Override
+    public void watch(byte[] query, Consumer<byte[]> answers, CompletableFuture<byte[]> reply) {
+        runQuery(() -> machine.watch(query, answers, reply));
+    }
+
+    private static void runQuery(Runnable query) {
         try {
-            reads.runReporting(query, () -> machine.read(query, reply));
+            query.run();
         } catch (OutOfMemoryError | StackOverflowError failure) {
             // A client's bytes can cause these, and a read has changed nothing.
             throw new IllegalArgumentException("the state failed on the query with " + failure, failure);

@@ -76,9 +76,8 @@ final class ResponseWriter {
         }
         batch.clear();
         overdraftBytes = Math.min(unsentBytes, overdraftBytes + Math.max(0, waiting - chargedBytes));
-        if (unsentBytes > maxUnsentBytes) {
-            return Optional.of(
-                    "it reads its responses too slowly, and more than " + maxUnsentBytes + " bytes of them wait");
+        if (overdraftBytes > maxUnsentBytes) {
+            return Optional.of(tooSlow());
         }
         return overdraftBytes > MAX_OVERDRAFT_BYTES && responses.isOverdrawn()
                 ? Optional.of(notRead())
@@ -103,7 +102,7 @@ final class ResponseWriter {
     /**
      * Judges the progress of the client. Called periodically while it has unsent responses.
      *
-     * @return why it must be disconnected, if it has stalled and other clients need its memory
+     * @return why it must be disconnected, if it has stalled, and exceeds its limit or holds memory that other clients need
      */
     Optional<String> check() {
         boolean hasWaited = sentSinceCheck < unsentAtCheck;
@@ -112,9 +111,18 @@ final class ResponseWriter {
         checksWithoutProgress = sentSinceCheck == 0 && hasUnsent() ? checksWithoutProgress + 1 : 0;
         unsentAtCheck = unsentBytes;
         sentSinceCheck = 0;
-        return checksWithoutProgress >= ClientConnection.STALLED_CHECKS && responses.isScarce()
-                ? Optional.of(notRead())
-                : Optional.empty();
+        if (checksWithoutProgress < ClientConnection.STALLED_CHECKS) {
+            // The results of one batch may exceed the limit before any client could read them. The share bounds them.
+            return Optional.empty();
+        }
+        if (unsentBytes > maxUnsentBytes) {
+            return Optional.of(tooSlow());
+        }
+        return responses.isScarce() ? Optional.of(notRead()) : Optional.empty();
+    }
+
+    private String tooSlow() {
+        return "it reads its responses too slowly, and more than " + maxUnsentBytes + " bytes of them wait";
     }
 
     private String notRead() {

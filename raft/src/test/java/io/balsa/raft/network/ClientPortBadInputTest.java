@@ -146,7 +146,30 @@ class ClientPortBadInputTest extends BadInputContract {
     }
 
     @Test
+    void aClientThatReadsGetsABurstOfResultsBeyondTheLimitOfUnsentBytes() throws Exception {
+        byte[] large = new byte[MAX_FRAME_BYTES / 2];
+        int commands = (10 << 20) / large.length;
+        FakeService service = FakeService.parkingAll();
+        try (NettyServiceServer server = new NettyServiceServer(SELF, ANY_PORT, service, limits(10, 60_000));
+                RawConnection client = new RawConnection(server.port())) {
+            client.greet(goodHello(""));
+            List<FakeService.Parked> proposed = new ArrayList<>();
+            for (int id = 1; id <= commands; id++) {
+                client.writeFrame(ClientCodec.toFrame(id, new ClientRequest.Propose(new byte[1])));
+                proposed.add(service.parked.take());
+            }
+            proposed.forEach(command -> command.answer().complete(new ClientResponse.Applied(1, large)));
+
+            for (int i = 0; i < commands; i++) {
+                assertThat(client.readFrame(ClientResponseFrame.parser()).hasApplied())
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
     @Tag("case-88")
+    @Tag("slow")
     void aClientThatDoesNotReadItsResponsesIsDisconnected() throws Exception {
         byte[] large = new byte[MAX_FRAME_BYTES / 2];
         FakeService service = FakeService.parkingAll();

@@ -83,6 +83,7 @@ final class CommandOrder {
         WindowCall call = next;
         if (call == null
                 || sent >= maxSent
+                || !call.entrant.maySendBehind(sent)
                 || (!isEnforced && call.entrant.rank() == Entrant.Rank.RELEASE && !isPast(call.lastWrite))) {
             return false;
         }

@@ -47,6 +47,11 @@ public abstract class Entrant extends CallQueue.Entry {
         return false;
     }
 
+    /** Whether it may be sent while so many earlier commands await their responses. Must be true for 0. */
+    protected boolean maySendBehind(int sent) {
+        return true;
+    }
+
     protected abstract Rank rank();
 
     protected abstract boolean hasSmallResult();

@@ -45,10 +45,15 @@ final class GroupCommand extends Entrant {
         return Rank.WRITE;
     }
 
-    /** The group bounds the results that it stores by itself. */
+    /** Its proposer limits the results in flight. */
     @Override
     protected boolean hasSmallResult() {
         return true;
+    }
+
+    @Override
+    protected boolean maySendBehind(int sent) {
+        return proposer.maySendBehind(sent);
     }
 
     @Override

@@ -31,6 +31,11 @@ public final class GroupProposer {
     private static final Duration OPENING_TIMEOUT = Duration.ofMinutes(1);
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A quarter of the results that a group stores for retries. */
+    private static final int MAX_RESULT_BYTES_IN_FLIGHT = 4 << 20;
+
+    private static final int INITIAL_MAX_SENT = 4;
+
     private final Dispatcher dispatcher;
     private final Optional<String> member;
     private final LongConsumer onApplied;
@@ -41,6 +46,12 @@ public final class GroupProposer {
 
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private long lastNumber;
+
+    /**
+     * The limit of unanswered commands at a remote leader. A leader can't delay a result, and drops those that its memory does not hold. Their size is
+     * unknown in advance, so this is a slow start: the limit doubles per round trip while commands wait for it, and a large result lowers it.
+     */
+    private int maxSent = INITIAL_MAX_SENT;
     /** Null if there is none. */
     private Session session;
 
@@ -287,7 +298,14 @@ public final class GroupProposer {
 
     // ---- for the commands in flight --------------------------------------------------------------------------------
 
+    boolean maySendBehind(int sent) {
+        return sent < maxSent
+                || (member.isPresent() && member.equals(dispatcher.endpoints().leader()));
+    }
+
     void applied(GroupCommand command, long index, byte[] result) {
+        int fitting = Math.max(1, MAX_RESULT_BYTES_IN_FLIGHT / Math.max(1, result.length));
+        maxSent = Math.min(fitting, command.session.inFlight > maxSent ? maxSent + 1 : maxSent);
         onApplied.accept(index);
         ended(command, result, null);
     }

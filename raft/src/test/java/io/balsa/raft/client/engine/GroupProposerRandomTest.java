@@ -14,12 +14,15 @@ import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A client's commands over a network that reorders, loses and repeats them, into the sessions of a group. */
@@ -44,6 +47,7 @@ class GroupProposerRandomTest {
         final GroupSessions sessions = new GroupSessions();
         long index;
         long timeMillis;
+        int resultBytes = Integer.BYTES;
 
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
@@ -61,7 +65,7 @@ class GroupProposerRandomTest {
                 executed.add(ByteBuffer.wrap(step.entry().payload()).getInt());
             }
             return new ClientResponse.Applied(
-                    index, sessions.respond(step, step.entry().payload()));
+                    index, sessions.respond(step, Arrays.copyOf(step.entry().payload(), resultBytes)));
         }
 
         void step(Faults faults, Random random) {
@@ -99,9 +103,38 @@ class GroupProposerRandomTest {
                     .timer(time)
                     .seed(seed)
                     .build()) {
-                GroupProposer proposer = new GroupProposer(client, Optional.of("a"), index -> {});
+                GroupProposer proposer =
+                        new GroupProposer(client, seed % 2 == 0 ? Optional.of("a") : Optional.empty(), index -> {});
                 check(run(faults, new Random(seed), proposer, group, time), group.executed, faults, "seed " + seed);
             }
+        }
+    }
+
+    @ParameterizedTest(name = "results of {0} bytes")
+    @CsvSource({"10, 4 8 16 2", "1048576, 4 4 4 4 4 4 4 2"})
+    void theCommandsPerRoundTripDoubleUnlessTheirResultsAreLarge(int resultBytes, String expected) {
+        Group group = new Group();
+        try (RaftClient client = RaftClient.builder()
+                .service("a", group)
+                .executor(Runnable::run)
+                .timer(new FakeTimer())
+                .build()) {
+            GroupProposer proposer = new GroupProposer(client, Optional.empty(), index -> {});
+            for (int i = 0; i < 30; i++) {
+                CompletableFuture<?> unused = proposer.propose(bytesOf(i), TimeUnit.HOURS.toNanos(1));
+            }
+            Sent opening = group.inFlight.remove(0);
+            opening.response().complete(group.apply(opening));
+            group.resultBytes = resultBytes;
+
+            StringJoiner rounds = new StringJoiner(" ");
+            while (!group.inFlight.isEmpty()) {
+                List<Sent> round = List.copyOf(group.inFlight);
+                group.inFlight.clear();
+                rounds.add(String.valueOf(round.size()));
+                round.forEach(sent -> sent.response().complete(group.apply(sent)));
+            }
+            assertThat(rounds).hasToString(expected);
         }
     }
 

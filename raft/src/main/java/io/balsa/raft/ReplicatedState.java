@@ -65,7 +65,10 @@ public interface ReplicatedState {
     /**
      * Tells the state the time and the index, if it needs them. Called once for each entry of the log, on every member: before each
      * command, when the deadline of {@link #nextDeadlineMillis} is due, and when the leader or the members change. Like {@link #apply}, it may
-     * change the state, and the same rules hold. It is not called for a restored snapshot, so write what the state keeps of its arguments.
+     * change the state, and the same rules hold.
+     *
+     * <p>Before {@link #readState}, the empty object gets the index and time of the snapshot, so it can keep them for reads. If that call throws, or
+     * changes what {@link #writeState} writes, the member restores into another object without it. Such a state must write both values itself.
      *
      * @param index the index in the log. It is larger at each call, so it can serve as a fencing token
      * @param timeMillis the group's own time in milliseconds, the same on every member. It begins near 0 with the

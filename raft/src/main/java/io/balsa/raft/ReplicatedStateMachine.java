@@ -5,12 +5,14 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StateMachine;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -146,6 +148,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         index = data.readLong();
         timeMillis = data.readLong();
         beginAnew();
+        if (!tryAdvanceEmptyState()) {
+            beginAnew();
+        }
         try {
             state.readState(data);
             refuseRest(data);
@@ -161,6 +166,32 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
                             + failure,
                     failure);
         }
+    }
+
+    /**
+     * Gives the index and time of a snapshot to the state that is about to read it. Only this member makes that call, so it must not change
+     * replicated data. An empty state has nothing to expire, and is cheap to compare: if it writes the same bytes as before, it is still empty.
+     *
+     * @return false if the state must be discarded
+     */
+    private boolean tryAdvanceEmptyState() {
+        try {
+            if (state.getClass().getMethod("advance", long.class, long.class).getDeclaringClass()
+                    == ReplicatedState.class) {
+                return true;
+            }
+            byte[] before = stateBytes();
+            state.advance(index, timeMillis);
+            return Arrays.equals(before, stateBytes());
+        } catch (NoSuchMethodException | IOException | RuntimeException | AssertionError needsItsData) {
+            return false;
+        }
+    }
+
+    private byte[] stateBytes() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        state.writeState(new DataOutputStream(bytes));
+        return bytes.toByteArray();
     }
 
     /** Fails if bytes are left. A state that leaves out a part would differ from the other members from then on. */

@@ -12,7 +12,10 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** The snapshot that an application writes and reads. */
@@ -79,20 +82,86 @@ class ReplicatedStateMachineTest {
                 .hasMessageContaining("Numbers.readState failed on the state at index 0");
     }
 
-    /** If such an error halted the node, it would halt every member whenever a snapshot is due. */
-    /** Only one member restores the snapshot, so a call there would change only its copy. */
-    @Test
-    void aRestoreDoesNotAdvanceTheStateAgain() throws IOException {
-        ReplicatedStateMachine<Words> first = new ReplicatedStateMachine<>(Words::new);
-        first.apply(new LogEntry(20, 1, EntryType.COMMAND, 5, Words.command("tea=3")));
-        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-        first.cutSnapshot().writeTo(snapshot);
-        ReplicatedStateMachine<Words> second = new ReplicatedStateMachine<>(Words::new);
-        second.restore(new ByteArrayInputStream(snapshot.toByteArray()));
-        assertThat(second.state().index).isZero();
-        assertThat(second.cutSnapshot().index()).isEqualTo(20);
+    /** Adds the time of each command to a list, and keeps the arguments of {@code advance} without writing them. */
+    private static final class Times implements ReplicatedState {
+        private final BiConsumer<List<Long>, Long> onAdvance;
+        private final List<Long> times = new ArrayList<>();
+        private List<Long> kept = List.of(0L, 0L);
+
+        Times(BiConsumer<List<Long>, Long> onAdvance) {
+            this.onAdvance = onAdvance;
+        }
+
+        @Override
+        public void advance(long index, long timeMillis) {
+            kept = List.of(index, timeMillis);
+            onAdvance.accept(times, timeMillis);
+        }
+
+        @Override
+        public byte[] apply(byte[] command) {
+            times.add(kept.get(1));
+            return null;
+        }
+
+        @Override
+        public void writeState(DataOutput output) throws IOException {
+            output.writeInt(times.size());
+            for (long time : times) {
+                output.writeLong(time);
+            }
+        }
+
+        @Override
+        public void readState(DataInput input) throws IOException {
+            for (int left = input.readInt(); left > 0; left--) {
+                times.add(input.readLong());
+            }
+        }
     }
 
+    /** Restores a snapshot of index 2 and time 50, and requires the same data as on the member that wrote it. */
+    private static Times restored(BiConsumer<List<Long>, Long> onAdvance) throws IOException {
+        ReplicatedStateMachine<Times> first = new ReplicatedStateMachine<>(() -> new Times(onAdvance));
+        first.apply(new LogEntry(1, 1, EntryType.COMMAND, 0, new byte[1]));
+        first.apply(new LogEntry(2, 1, EntryType.COMMAND, 50, new byte[1]));
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        first.cutSnapshot().writeTo(snapshot);
+        ReplicatedStateMachine<Times> second = new ReplicatedStateMachine<>(() -> new Times(onAdvance));
+        second.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+        assertThat(second.state().times).isEqualTo(first.state().times);
+        assertThat(second.cutSnapshot().index()).isEqualTo(2);
+        return second.state();
+    }
+
+    @Test
+    void aRestoredStateHasTheIndexAndTimeOfItsSnapshot() throws IOException {
+        assertThat(restored((times, now) -> {}).kept).containsExactly(2L, 50L);
+    }
+
+    @Test
+    void aRestoreExpiresNothingThatOtherMembersStillHave() throws IOException {
+        Times state = restored((times, now) -> times.removeIf(time -> time <= now));
+        assertThat(state.times).containsExactly(50L);
+        assertThat(state.kept).containsExactly(2L, 50L);
+    }
+
+    @Test
+    void aStateThatRecordsEachAdvanceIsRestoredWithoutOne() throws IOException {
+        assertThat(restored(List::add).times).containsExactly(0L, 0L, 50L, 50L);
+    }
+
+    @Test
+    void aStateThatCantAdvanceWithoutItsDataIsRestored() throws IOException {
+        Times state = restored((times, now) -> {
+            if (now > 0 && times.isEmpty()) {
+                throw new IllegalStateException("the first command is missing");
+            }
+        });
+        assertThat(state.times).containsExactly(0L, 50L);
+    }
+
+    /** If such an error halted the node, it would halt every member whenever a snapshot is due. */
     @Test
     void anErrorOfWriteStateFailsOnlyTheSnapshot() {
         assertThatThrownBy(() -> write(Numbers.FAILS, 0))

@@ -1,6 +1,7 @@
 package io.balsa.statemachine.client;
 
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.statemachine.client.engine.BlockingCall;
 import io.balsa.statemachine.client.features.PartialList;
 import io.balsa.statemachine.client.features.SessionLocks;
 import io.balsa.statemachine.client.wire.Failures;
@@ -60,6 +61,7 @@ final class BackgroundClasses {
                 Error.class);
         // Renewals and waits.
         FullHeap.prepare(
+                BlockingCall.class,
                 RenewLock.class,
                 ReleaseLock.class,
                 CancelAcquire.class,

@@ -47,6 +47,9 @@ public final class AutoRegistration implements AutoCloseable {
     /** Whether a request is in progress or scheduled. */
     private boolean isBusy;
 
+    /** The writes that took effect, or may have. Without one, a listed instance belongs to another process. */
+    private long writes;
+
     private int failures;
     /** The reason of the last logged failure. */
     private String lastReason = "";
@@ -112,6 +115,7 @@ public final class AutoRegistration implements AutoCloseable {
                 return;
             }
             isBusy = true;
+            writes++;
             instance = wanted;
             write = discovery.registerAsync(instance);
         }
@@ -121,6 +125,11 @@ public final class AutoRegistration implements AutoCloseable {
 
     private void written(ServiceInstance instance, Throwable failure) {
         long pauseNanos = BETWEEN_WRITES_NANOS;
+        if (failure != null && !(failure instanceof OutcomeUnknownException)) {
+            synchronized (this) {
+                writes--;
+            }
+        }
         if (failure == null) {
             synchronized (this) {
                 written = instance;
@@ -181,9 +190,12 @@ public final class AutoRegistration implements AutoCloseable {
                 return;
             }
             isClosed = true;
-            instance = wanted;
+            instance = writes == 0 ? null : wanted;
         }
         timer.close();
+        if (instance == null) {
+            return;
+        }
         try {
             discovery.deregister(instance.name(), instance.id());
         } catch (RequestException e) {

@@ -44,8 +44,8 @@ final class Registrations {
         /** Whether the registry may have another state of the instance. */
         private boolean isDoubtful;
 
-        /** Whether a registration was requested since the last removal. */
-        private boolean isBeingRegistered;
+        /** The last instance whose registration was requested; null if there was none. */
+        private ServiceInstance requested;
 
         private boolean hasHeartbeat;
         private int failures;
@@ -72,7 +72,7 @@ final class Registrations {
     }
 
     CompletableFuture<Void> register(ServiceInstance instance) {
-        return inTurn(new Key(instance.name(), instance.id()), true, kept -> backend.register(instance)
+        return inTurn(new Key(instance.name(), instance.id()), instance, kept -> backend.register(instance)
                 .whenComplete((done, failure) -> registered(kept, instance, failure)));
     }
 
@@ -109,13 +109,22 @@ final class Registrations {
         synchronized (this) {
             isClosed = true;
             registered = all.values().stream()
-                    .filter(kept -> kept.instance != null || kept.isBeingRegistered)
+                    .filter(kept -> kept.requested != null)
                     .map(kept -> kept.key)
                     .toList();
         }
-        return CompletableFuture.allOf(registered.stream()
-                .map(key -> deregister(key.service(), key.id()))
-                .toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                registered.stream().map(key -> inTurn(key, this::release)).toArray(CompletableFuture[]::new));
+    }
+
+    /** Leaves another process's instance alone, even if the request before this one has failed or was a removal. */
+    private CompletableFuture<Boolean> release(Kept kept) {
+        ServiceInstance own;
+        synchronized (this) {
+            own = kept.instance == null && kept.isDoubtful ? kept.requested : kept.instance;
+            kept.instance = null;
+        }
+        return own == null ? CompletableFuture.completedFuture(false) : backend.release(own);
     }
 
     /** Ends the heartbeats, and leaves the instances to the registry. */
@@ -188,13 +197,14 @@ final class Registrations {
     }
 
     private <T> CompletableFuture<T> inTurn(Key key, Function<Kept, CompletableFuture<T>> request) {
-        return inTurn(key, false, request);
+        return inTurn(key, null, request);
     }
 
     /** Starts a request when the previous request for the same instance is over. */
     private <T> CompletableFuture<T> inTurn(
-            Key key, boolean isRegistration, Function<Kept, CompletableFuture<T>> request) {
+            Key key, ServiceInstance toRegister, Function<Kept, CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
+        boolean isRegistration = toRegister != null;
         Kept kept;
         CompletableFuture<?> before;
         synchronized (this) {
@@ -203,7 +213,9 @@ final class Registrations {
                 return CompletableFuture.failedFuture(new DiscoveryClosedException("register service " + key));
             }
             kept = all.computeIfAbsent(key, Kept::new);
-            kept.isBeingRegistered |= isRegistration;
+            if (isRegistration) {
+                kept.requested = toRegister;
+            }
             kept.requests++;
             before = kept.last;
             kept.last = answer;

@@ -2,7 +2,6 @@ package io.balsa.discovery.redis;
 
 import io.balsa.backends.redis.ClusterServers;
 import io.balsa.backends.redis.LettuceNetty;
-import io.balsa.backends.redis.MasterServer;
 import io.balsa.backends.redis.OwnClient;
 import io.balsa.backends.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
@@ -27,7 +26,7 @@ import io.lettuce.core.cluster.RedisClusterClient;
  *       one ttl, up to 5 seconds longer. So an outage that was longer than the ttl leaves no service without instances, even if
  *       the registry comes back empty.
  *   <li>If two processes register the same service and id, the last registration is listed. When it expires, the other process
- *       registers its own again.
+ *       registers its own again. A process that exits removes only its own registration.
  * </ul>
  *
  * <p>Not guaranteed:
@@ -63,7 +62,7 @@ public final class RedisDiscovery {
         OwnClient client = OwnClient.open(redisOptions.requestTimeout());
         return over(
                 client.client(),
-                MasterServer.following(client.client(), uri, true),
+                RedisServers.of(client.client(), uri, true, redisOptions.requestTimeout()),
                 redisOptions,
                 options,
                 client::close);
@@ -77,7 +76,12 @@ public final class RedisDiscovery {
     /** Opens the registry of one server over the application's client, which stays open. */
     public static ServiceDiscovery on(
             RedisClient client, RedisURI uri, RedisDiscoveryOptions redisOptions, DiscoveryOptions options) {
-        return over(client, MasterServer.following(client, uri, true), redisOptions, options, () -> {});
+        return over(
+                client,
+                RedisServers.of(client, uri, true, redisOptions.requestTimeout()),
+                redisOptions,
+                options,
+                () -> {});
     }
 
     /** Opens the registry of a Redis Cluster over the application's client, which stays open. */

@@ -3,7 +3,9 @@ package io.balsa.discovery.redis;
 import io.balsa.backends.Loop;
 import io.balsa.backends.LoopThread;
 import io.balsa.backends.redis.RedisRequests;
+import io.balsa.backends.redis.RedisScript;
 import io.balsa.backends.redis.RedisServers;
+import io.balsa.backends.redis.RedisSettings;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceSelection;
@@ -17,6 +19,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -25,6 +28,7 @@ final class RedisRegistry extends DescribedRegistry {
     private static final int MOST_CHARACTERS = 64 * 1024;
 
     private final RedisDiscoveryOptions options;
+    private final RedisServers servers;
     private final Runnable closeClient;
     private final Loop loop = new LoopThread("balsa-discovery-redis");
     private final RedisRequests connection;
@@ -33,6 +37,10 @@ final class RedisRegistry extends DescribedRegistry {
     private final RegistryWatches watches;
     /** For each member that this process registered, the index that the registry returned. */
     private final Map<String, Long> registered = new ConcurrentHashMap<>();
+
+    /** The end of the JSON that this process stores. It distinguishes an otherwise identical instance of another process. */
+    private final String ownSuffix =
+            ",\"owner\":\"" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + "\"}";
 
     /** @param closeClient called when the registry is closed */
     RedisRegistry(RedisServers servers, RedisDiscoveryOptions options, Runnable closeClient) {
@@ -44,10 +52,13 @@ final class RedisRegistry extends DescribedRegistry {
                 options.requestTimeout(),
                 Optional.of(options.ttl().dividedBy(3)));
         this.options = options;
+        this.servers = servers;
         this.closeClient = closeClient;
         RegistryKeys keys = new RegistryKeys(options.keyPrefix());
         Outages outages = new Outages(options.ttl(), loop::nanoTime);
-        connection = new RedisRequests(servers, loop, options.requestTimeout(), outages::broke);
+        RedisSettings settings = new RedisSettings(servers, "registered instances");
+        connection =
+                new RedisRequests(servers, loop, options.requestTimeout(), outages::broke, settings::checkEviction);
         requests = new RegistryRequests(connection, keys, outages);
         heartbeats = new Heartbeats(requests, loop, ttlMillis());
         watches = new RegistryWatches(servers, requests, keys, loop, outages, options);
@@ -74,7 +85,8 @@ final class RedisRegistry extends DescribedRegistry {
                     + MOST_CHARACTERS + "; shorten its metadata");
         }
         String member = RegistryKeys.member(instance.name(), instance.id());
-        return requests.<Long>run(what, RegistryScripts.REGISTER, member, json, ttlMillis())
+        String owned = json.substring(0, json.length() - 1) + ownSuffix;
+        return requests.<Long>run(what, RegistryScripts.REGISTER, member, owned, ttlMillis())
                 .thenAccept(index -> registered.put(member, index));
     }
 
@@ -86,9 +98,18 @@ final class RedisRegistry extends DescribedRegistry {
 
     @Override
     public CompletableFuture<Boolean> deregister(String service, String id) {
+        return remove(service, id, RegistryScripts.DEREGISTER);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> release(ServiceInstance instance) {
+        return remove(instance.name(), instance.id(), RegistryScripts.RELEASE);
+    }
+
+    private CompletableFuture<Boolean> remove(String service, String id, RedisScript script) {
         String member = RegistryKeys.member(service, id);
         int breaks = connection.breaks();
-        return requests.<Long>run(what("deregister", service, id), RegistryScripts.DEREGISTER, member)
+        return requests.<Long>run(what("deregister", service, id), script, member, ownSuffix)
                 .thenApply(answer -> {
                     boolean wasRegisteredHere = registered.remove(member) != null;
                     // If the request was sent twice, the first one may have removed the instance.
@@ -113,6 +134,7 @@ final class RedisRegistry extends DescribedRegistry {
         loop.close();
         watches.close();
         connection.close();
+        servers.close();
         heartbeats.sendGathered();
         closeClient.run();
     }

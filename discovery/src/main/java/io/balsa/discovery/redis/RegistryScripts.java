@@ -62,6 +62,17 @@ final class RegistryScripts {
     /** Removes an instance. Arguments: member. Answers whether it was there, 1 or 0. */
     static final RedisScript DEREGISTER = script(ScriptOutputType.INTEGER, "return remove(ARGV[2], 'removed')");
 
+    /** Like {@link #DEREGISTER}, but only for the instance's owner. Arguments: member, the suffix of the owner's JSON. */
+    static final RedisScript RELEASE = script(
+            ScriptOutputType.INTEGER,
+            """
+            local entry = stored(ARGV[2])
+            if entry and string.sub(entry, -#ARGV[3]) == ARGV[3] then
+                return remove(ARGV[2], 'removed')
+            end
+            return 0
+            """);
+
     /**
      * Removes expired instances, and returns the state of some services. Arguments: for each group of services how their members
      * begin. Answers {index of the state, first index, ms until the next instance expires or -1, {service, index, …} of the first

@@ -5,6 +5,7 @@ import io.balsa.backends.Repeated;
 import io.balsa.backends.redis.RedisFailure;
 import io.balsa.backends.redis.RedisRequests;
 import io.balsa.backends.redis.RedisServers;
+import io.balsa.backends.redis.RedisSettings;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.logging.Log;
 import java.time.Duration;
@@ -50,7 +51,11 @@ final class LockServer implements AutoCloseable {
     private volatile boolean closed;
 
     LockServer(RedisServers server, RedisLockOptions options, Loop loop) {
-        this.requests = new RedisRequests(server, loop, options.requestTimeout(), () -> {});
+        RedisSettings settings = new RedisSettings(server, "held locks");
+        this.requests = new RedisRequests(server, loop, options.requestTimeout(), () -> {}, redis -> {
+            settings.checkEviction(redis);
+            settings.checkPersistence(redis);
+        });
         this.keys = new RedisKeys(options.keyPrefix());
         this.loop = loop;
         this.repeated = new Repeated(loop, FIRST_PAUSE, LONGEST_PAUSE);

@@ -25,12 +25,13 @@ import java.util.Set;
  *   <li>{@link io.balsa.lock.LockLease#token} grows with every grant.
  *   <li>TTLs have a precision of one millisecond.
  *   <li>A waiter hears of a release at once, and gets the lock of a dead holder when its TTL is over.
- *   <li>After a planned failover, requests go to the master that the old one names.
+ *   <li>After a planned failover, requests go to the master that the old one or the sentinels name.
  * </ul>
  *
  * <p>Not guaranteed:
  * <ul>
- *   <li>Locks may be lost in an unplanned failover. Replicas follow asynchronously, so the new master may not know a lock. Then
+ *   <li>Locks may be lost in an unplanned failover, and in any failover by sentinels.
+ *       Replicas follow asynchronously, so the new master may not know a lock. Then
  *       two processes hold it until the first lease ends. Send the token to the protected resource.
  *   <li>Locks may be lost in a restart, unless the server runs with {@code appendonly yes} and {@code appendfsync always}. With
  *       weaker settings, the latest locks, or all, are free too early.

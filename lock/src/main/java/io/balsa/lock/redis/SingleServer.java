@@ -1,7 +1,6 @@
 package io.balsa.lock.redis;
 
 import io.balsa.backends.Loop;
-import io.balsa.backends.redis.MasterServer;
 import io.balsa.backends.redis.RedisChannels;
 import io.balsa.backends.redis.RedisChannels.Subscription;
 import io.balsa.backends.redis.RedisFailure;
@@ -20,6 +19,7 @@ final class SingleServer implements Servers, RedisChannels.Listener {
     /** Processes that wait for the end of the same TTL spread their requests over this time. */
     private static final long JITTER_MILLIS = 20;
 
+    private final RedisServers master;
     private final LockServer server;
     private final RedisChannels channels;
     private final RedisKeys keys;
@@ -28,7 +28,7 @@ final class SingleServer implements Servers, RedisChannels.Listener {
     private final long pollNanos;
 
     SingleServer(RedisClient client, RedisURI uri, RedisLockOptions options, Loop loop, User user) {
-        RedisServers master = MasterServer.following(client, uri, false);
+        this.master = RedisServers.of(client, uri, false, options.requestTimeout());
         this.server = new LockServer(master, options, loop);
         this.channels = new RedisChannels(master, loop, options.requestTimeout(), this);
         this.keys = new RedisKeys(options.keyPrefix());
@@ -126,5 +126,6 @@ final class SingleServer implements Servers, RedisChannels.Listener {
     public void close() {
         channels.close();
         server.close();
+        master.close();
     }
 }

@@ -36,7 +36,7 @@ public final class MasterServer implements RedisServers {
     }
 
     /**
-     * A server that may hand over to a replica, or the master that sentinels name.
+     * A server that may hand over to a replica.
      *
      * @param remembersOther whether the other server is still tried after the configured one has become the master again. It may
      *     be a server of its own by then, which would grant locks that are held at the configured one
@@ -131,7 +131,7 @@ public final class MasterServer implements RedisServers {
         }
         String host = String.valueOf(role.get(1));
         boolean isConfigured = host.equals(configured.getHost()) && port == configured.getPort();
-        RedisURI master = isConfigured ? configured : at(host, port.intValue());
+        RedisURI master = isConfigured ? configured : at(configured, host, port.intValue());
         if (!isConfigured) {
             other = master;
         } else if (!remembersOther) {
@@ -146,7 +146,7 @@ public final class MasterServer implements RedisServers {
     }
 
     /** Another server with the same settings. */
-    private RedisURI at(String host, int port) {
+    static RedisURI at(RedisURI configured, String host, int port) {
         RedisURI uri = RedisURI.Builder.redis(host, port)
                 .withDatabase(configured.getDatabase())
                 .withTimeout(configured.getTimeout())

@@ -3,10 +3,13 @@ package io.balsa.backends.redis;
 import io.balsa.backends.Loop;
 import io.balsa.backends.redis.RedisRequests.Sender;
 import io.balsa.raft.logging.Log;
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -117,12 +120,23 @@ public final class RedisChannels implements AutoCloseable {
 
     private StatefulRedisPubSubConnection<String, String> opened(StatefulRedisPubSubConnection<String, String> open) {
         open.addListener(new Messages());
+        open.addListener(new RedisConnectionStateListener() {
+            @Override
+            public void onRedisConnected(RedisChannelHandler<?, ?> reconnected, SocketAddress address) {
+                // The client library resubscribes only once, and the server denies that while a permission is missing.
+                resubscribe();
+            }
+        });
+        resubscribe();
+        return open;
+    }
+
+    private void resubscribe() {
         loop.execute(() -> {
             List<Subscription> lost = List.copyOf(active);
             active.clear();
             lost.forEach(this::request);
         });
-        return open;
     }
 
     /** Called by the client library on a network thread, also after automatic reconnects. */

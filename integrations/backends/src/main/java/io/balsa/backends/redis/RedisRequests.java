@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -77,7 +78,25 @@ public final class RedisRequests implements AutoCloseable {
      * @param onBreak called when a connection breaks
      */
     public RedisRequests(RedisServers servers, Loop loop, Duration timeout, Runnable onBreak) {
-        this(servers, servers::connect, loop, timeout, onBreak);
+        this(servers, loop, timeout, onBreak, commands -> {});
+    }
+
+    /** @param onConnect sends the first requests of each connection, without blocking */
+    public RedisRequests(
+            RedisServers servers,
+            Loop loop,
+            Duration timeout,
+            Runnable onBreak,
+            Consumer<RedisClusterAsyncCommands<String, String>> onConnect) {
+        this(
+                servers,
+                () -> servers.connect().thenApply(open -> {
+                    onConnect.accept(commandsOf(open));
+                    return open;
+                }),
+                loop,
+                timeout,
+                onBreak);
         // Connect in the background, so that the first request finds a connection and the constructor does not block.
         loop.execute(this::connection);
     }
@@ -139,6 +158,9 @@ public final class RedisRequests implements AutoCloseable {
         private final Kind kind;
         private final Sender<T> sender;
 
+        /** {@link RedisServers#moves} at the start of the current attempt. */
+        private volatile int moves;
+
         // Guarded by this.
         /** The sent request; null while no request is at the server. */
         private CompletableFuture<T> sent;
@@ -154,6 +176,7 @@ public final class RedisRequests implements AutoCloseable {
         }
 
         void begin() {
+            moves = servers.moves();
             connection().whenComplete((open, failure) -> {
                 if (failure == null) {
                     send(open, false);
@@ -186,7 +209,10 @@ public final class RedisRequests implements AutoCloseable {
             if (failure == null || failure instanceof RedisCommandExecutionException) {
                 heardNanos = loop.nanoTime();
             }
-            if (failure == null) {
+            if (failure == null && moves != servers.moves()) {
+                // The new master may not have this write.
+                failed(unanswered("the master changed during the request", null));
+            } else if (failure == null) {
                 answer.complete(value);
             } else if (failure instanceof RedisNoScriptException) {
                 send(open, true);

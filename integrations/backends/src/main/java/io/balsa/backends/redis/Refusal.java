@@ -34,12 +34,13 @@ enum Refusal {
         return wrapped.find() ? wrapped.group(1) : message.split(" ", 2)[0];
     }
 
-    /** The advice for a lasting error, as the end of a message. */
+    /** The advice for an error, as the end of a message. */
     static String advice(String message) {
         return switch (codeOf(message)) {
             case "MOVED", "CROSSSLOT" ->
                 "; it belongs to a cluster: locks need a server of their own, and service discovery a RedisClusterClient";
             case "NOPERM" -> "; let the user run scripts on the keys and channels of the prefix";
+            case "READONLY" -> "; connect to the master, or let the user run ROLE to find it";
             case "NOAUTH", "WRONGPASS" -> "; put user and password into the URI";
             default -> "";
         };

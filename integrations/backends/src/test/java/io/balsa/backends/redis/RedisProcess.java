@@ -41,6 +41,16 @@ public final class RedisProcess implements AutoCloseable {
         this.options = List.of(options);
     }
 
+    /** A sentinel with this configuration, in which it also stores its state. */
+    public static RedisProcess sentinel(Path directory, String... configuration) {
+        try {
+            Files.write(Files.createDirectories(directory).resolve("sentinel.conf"), List.of(configuration));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new RedisProcess(directory, "--appendonly", "no", "--sentinel");
+    }
+
     /** Starts it, with what it has on disk. */
     public RedisProcess start() {
         try {
@@ -67,6 +77,11 @@ public final class RedisProcess implements AutoCloseable {
                     "--repl-diskless-sync-delay",
                     "0"));
             command.addAll(options);
+            if (options.contains("--sentinel")) {
+                command.add(
+                        command.indexOf("--bind"),
+                        directory.resolve("sentinel.conf").toString());
+            }
             shell = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
@@ -90,7 +105,8 @@ public final class RedisProcess implements AutoCloseable {
         }
     }
 
-    private String ask(String command) throws IOException {
+    /** The first line of the response. */
+    public String ask(String command) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
             BufferedReader in =

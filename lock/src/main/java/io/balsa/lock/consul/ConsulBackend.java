@@ -10,6 +10,7 @@ import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
+import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,7 @@ final class ConsulBackend implements LockBackend {
     private final Duration shortestTtl;
     private final ConsulKeys keys;
     private final ConsulRequests requests;
-    private final ThreadTimer timer = new ThreadTimer("balsa-lock-consul-timer");
+    private final ThreadTimer timer = new ThreadTimer("balsa-lock-consul-timer", SystemClock.INSTANCE);
     private final ConsulThreads acquiring;
 
     /** Renewals and releases have their own threads, so that acquisitions and cleaning do not delay them. */
@@ -42,6 +43,7 @@ final class ConsulBackend implements LockBackend {
     private final ConsulThreads cleaning;
     private final ConsulCleaner cleaner;
     private final ConsulQueue queue;
+    private final ConsulHoldings holdings;
     private final Runnable onClose;
 
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -67,6 +69,7 @@ final class ConsulBackend implements LockBackend {
         keeping = new ConsulThreads("balsa-lock-consul-keep", half);
         cleaning = new ConsulThreads("balsa-lock-consul-clean", half);
         cleaner = new ConsulCleaner(requests, cleaning, timer);
+        holdings = new ConsulHoldings(options.lockDelay(), keys, requests, keeping, timer);
         queue = new ConsulQueue(acquiring, timer, new ConsulWatch(requests, acquiring, timer));
     }
 
@@ -128,6 +131,7 @@ final class ConsulBackend implements LockBackend {
                 cleaner.destroy(holding.id(), holding.ttl());
                 return Optional.empty();
             }
+            holdings.confirm(holding.id(), sentNanos);
             return Optional.of(holding.renewed(holding.ttl(), sentNanos));
         });
     }
@@ -154,6 +158,19 @@ final class ConsulBackend implements LockBackend {
     @Override
     public void lapsed(Holding holding) {
         cleaner.destroy(holding.id(), holding.ttl());
+    }
+
+    @Override
+    public Duration remaining(Holding holding) {
+        return holdings.remaining(holding);
+    }
+
+    @Override
+    public Registration onEnd(Holding holding, Runnable listener) {
+        return holdings.watch(holding, () -> {
+            listener.run();
+            lapsed(holding);
+        });
     }
 
     @Override

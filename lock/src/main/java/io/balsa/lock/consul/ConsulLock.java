@@ -21,6 +21,8 @@ import org.kiwiproject.consul.Consul;
  * <ul>
  *   <li>A lock has at most one holder at a time at Consul.
  *   <li>A lease ends before Consul can grant the lock again because of its TTL.
+ *   <li>If the holder's agent stops or its session is destroyed, the lease expires before the lock delay does. For that, a lease is
+ *       valid for at most one lock delay after Consul last confirmed it, which the client requests in the background.
  *   <li>{@link io.balsa.lock.LockLease#token} grows with every grant. It is the index in Consul's log of the write that acquired
  *       the lock. Consul's {@code LockIndex} is not used, because it starts again when the key is deleted.
  * </ul>
@@ -32,9 +34,8 @@ import org.kiwiproject.consul.Consul;
  * <p>Not guaranteed:
  * <ul>
  *   <li>Waiters of different processes are not served in order. Waiters of one process are.
- *   <li>An operator can end a lease: by destroying its session, deleting its key, or removing its agent from the cluster. The
- *       lock is then free at once or after the lock delay, and the holder hears of it at its next renewal. To keep two processes
- *       from working at once, use a lock delay of more than a third of the TTL with automatic renewal, or the token.
+ *   <li>A lock can have two holders if an operator deletes its key. So it can after the loss of a session, if the lock delay is
+ *       below 3 s or Consul's leader changes during it. Send the token to the protected resource.
  * </ul>
  *
  * <p>Limits: a TTL is 10 s to 24 h, and longer than the agent's {@code session_ttl_min}. Others are refused by
@@ -66,8 +67,7 @@ public final class ConsulLock {
      * Opens locks over the application's client, which stays open.
      *
      * <p>Consul's client can only open sessions with a health check of the agent's node. If Consul considers the node dead, the
-     * lock is lost before its TTL ends, and free after the lock delay. A holder that can't renew keeps its lease until the end of
-     * the TTL, so use a TTL that is not longer than the lock delay. {@link #connect} opens sessions without this check.
+     * lock is lost before its TTL ends, and free after the lock delay. {@link #connect} opens sessions without this check.
      *
      * <p>The client's timeouts should not be longer than the request timeout. Its connection pool should allow as many
      * connections as requests may run at once, see {@link ConsulLockOptions#requests}; the default is five.

@@ -12,7 +12,8 @@ import java.util.Objects;
  *     prefix
  * @param owner the holder's name for operators: the name of the session and the value of the key
  * @param lockDelay how long Consul does not grant a lock after its holder lost it, so that a holder that does not know it yet can
- *     finish; 0 to 60 s, in whole milliseconds. The default is 15 s, as at Consul. A released lock is free at once
+ *     finish; 0 to 60 s, in whole milliseconds. The default is 15 s, as at Consul. A released lock is free at once.
+ *     From 3 s on, it is also the longest time that a lease stays valid without contact to Consul
  * @param requestTimeout the longest time to wait for one answer; positive, at most one minute
  * @param requests how many acquire requests may run at once, each on its own connection: 1 to 128. Renewals and releases have
  *     half as many of their own, and so have requests that end unused sessions

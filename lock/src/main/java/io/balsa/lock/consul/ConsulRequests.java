@@ -215,6 +215,16 @@ final class ConsulRequests {
         return read(key, ConsistencyMode.CONSISTENT);
     }
 
+    /** The sessions that hold a key under the prefix, confirmed by a majority of the servers. */
+    List<String> holders() {
+        QueryOptions query = ImmutableQueryOptions.builder()
+                .consistencyMode(ConsistencyMode.CONSISTENT)
+                .build();
+        return client.keyValueClient().getValues(options.prefix(), query).stream()
+                .flatMap(value -> value.getSession().stream())
+                .toList();
+    }
+
     private KeyState read(String key, ConsistencyMode mode) {
         QueryOptions query =
                 ImmutableQueryOptions.builder().consistencyMode(mode).build();

@@ -23,8 +23,9 @@ import org.kiwiproject.consul.Consul;
  * ({@link ConsulDiscoveryOptions#deregisterAfter}). If an agent loses an instance, the next heartbeat registers it again.
  *
  * <p>Not guaranteed: a watch may report changes within some 50 ms as one. An agent that has just started may tell the servers
- * only after half a minute that an instance is silent. When the machine of an agent fails, its instances are listed as unhealthy,
- * until Consul forgets the machine or they are deregistered.
+ * only after half a minute that an instance is silent.
+ *
+ * <p>Instances in maintenance mode are not listed, nor are those of an agent that Consul considers dead.
  *
  * <p>The same id at several agents is one instance: the one that was registered last, by the clocks of the registering machines.
  * Deregistering it ends the registration at the client's own agent. An instance that only another living agent has can't be

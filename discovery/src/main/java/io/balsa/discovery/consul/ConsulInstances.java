@@ -38,10 +38,8 @@ final class ConsulInstances {
 
     private static final Pattern SHORTENED = Pattern.compile("^/|//|(^|/)\\.\\.?(/|$)");
 
-    /** Orders instances with the same id on different agents. The best has a living agent, and was registered last. */
-    private static final Comparator<ServiceHealth> BEST = Comparator.comparing(
-                    (ServiceHealth listed) -> !isAgentDead(listed))
-            .thenComparing(listed ->
+    /** Orders instances with the same id on different agents. The best was registered last. */
+    private static final Comparator<ServiceHealth> BEST = Comparator.comparing((ServiceHealth listed) ->
                     Heartbeat.find(listed).flatMap(HealthCheck::getNotes).orElse(""))
             .thenComparing(listed -> listed.getNode().getNode());
 
@@ -162,17 +160,29 @@ final class ConsulInstances {
         return tags.isEmpty() || tags.equals(instance.tags()) ? complete : complete.withTags(tags);
     }
 
-    /** The living instances, one for each id. Leaves out instances without heartbeats, which Consul still lists for some time. */
+    /** The instances that are {@link #isInService in service}, one per id. */
     static List<ServiceInstance> read(List<ServiceHealth> listed) {
         Map<String, ServiceHealth> best = new HashMap<>();
         for (ServiceHealth each : listed) {
-            if (isThere(each)) {
+            if (isInService(each)) {
                 best.merge(idOf(each), each, (one, other) -> BEST.compare(one, other) < 0 ? other : one);
             }
         }
         List<ServiceInstance> instances = new ArrayList<>(best.size());
         best.forEach((id, each) -> instances.add(read(id, each)));
         return instances;
+    }
+
+    /**
+     * Whether an instance is alive, on a live host, and not in maintenance mode. Listing the others as unhealthy would not do: a
+     * balancer calls unhealthy instances when they are the majority.
+     */
+    static boolean isInService(ServiceHealth listed) {
+        return isThere(listed)
+                && !agentHas(listed, State.FAIL)
+                && listed.getChecks().stream()
+                        .map(HealthCheck::getCheckId)
+                        .noneMatch(id -> id.equals("_node_maintenance") || id.startsWith("_service_maintenance:"));
     }
 
     /** Whether an instance is alive: its process sends heartbeats, and its port is valid. */
@@ -211,11 +221,6 @@ final class ConsulInstances {
         }
         Optional<HealthCheck> heartbeat = Heartbeat.find(listed);
         return heartbeat.map(Heartbeat::status).orElse(ServiceStatus.HEALTHY);
-    }
-
-    /** Whether the agent that has the instance is known to be dead. Instances without an agent have no such check. */
-    static boolean isAgentDead(ServiceHealth listed) {
-        return agentHas(listed, State.FAIL);
     }
 
     /** Whether the agent that has the instance lives. */

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -50,6 +51,9 @@ final class ConsulRegistry extends DescribedRegistry {
     private final ThreadTimer timer = new ThreadTimer("balsa-discovery-consul");
     private final Repeated untilListed = new Repeated(timer, Duration.ofMillis(5), Duration.ofMillis(250));
 
+    /** Distinguishes the registrations of this process from those of others at the same agent. */
+    private final String owner = Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+
     /** @param onClose closes the client if it belongs to this registry */
     ConsulRegistry(Consul client, ConsulDiscoveryOptions options, Runnable onClose) {
         super(
@@ -66,7 +70,7 @@ final class ConsulRegistry extends DescribedRegistry {
     public CompletableFuture<Void> register(ServiceInstance instance) {
         String service = instance.name();
         String what = "service '" + service + "/" + instance.id() + "' was not registered";
-        Heartbeat heartbeat = Heartbeat.of(instance, Instant.now());
+        Heartbeat heartbeat = Heartbeat.of(instance, Instant.now(), owner);
         return change(what, service, () -> requests.listShared(service)
                 // The agent also takes an instance while the servers do not answer.
                 .exceptionally(failure -> Listing.NONE)
@@ -161,7 +165,7 @@ final class ConsulRegistry extends DescribedRegistry {
 
     @Override
     public CompletableFuture<Boolean> renew(ServiceInstance instance) {
-        Heartbeat heartbeat = Heartbeat.of(instance, Instant.EPOCH);
+        Heartbeat heartbeat = Heartbeat.of(instance, Instant.EPOCH, owner);
         return change(
                 "service '" + instance.name() + "/" + instance.id() + "' was not renewed",
                 instance.name(),
@@ -170,17 +174,31 @@ final class ConsulRegistry extends DescribedRegistry {
 
     @Override
     public CompletableFuture<Boolean> deregister(String service, String id) {
+        return remove(service, id, listed -> true);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> release(ServiceInstance instance) {
+        return remove(instance.name(), instance.id(), listed -> Heartbeat.isOwnedBy(owner, listed));
+    }
+
+    private CompletableFuture<Boolean> remove(String service, String id, Predicate<ServiceHealth> mayRemove) {
         String what = "service '" + service + "/" + id + "' was not deregistered";
         return change(what, service, () -> {
             return requests.listShared(service).thenCompose(listing -> {
                 List<ServiceHealth> found = withId(listing.instances(), id);
+                List<ServiceHealth> removable = found.stream().filter(mayRemove).toList();
+                if (removable.isEmpty() && !found.isEmpty()) {
+                    return CompletableFuture.completedFuture(false);
+                }
                 // The servers may not know all instances of an agent yet.
                 String serviceId = found.isEmpty()
                         ? ConsulInstances.serviceId(service, id)
-                        : found.get(0).getService().getId();
+                        : removable.get(0).getService().getId();
                 return requests.isAtAgent(serviceId)
-                        .thenCompose(isHere ->
-                                isHere ? deregisterHere(service, serviceId, found) : deregisterElsewhere(what, found));
+                        .thenCompose(isHere -> isHere
+                                ? deregisterHere(service, serviceId, found)
+                                : deregisterElsewhere(what, removable));
             });
         });
     }
@@ -251,7 +269,7 @@ final class ConsulRegistry extends DescribedRegistry {
         return CompletableFuture.allOf(catalog.stream()
                         .filter(ConsulInstances::isName)
                         .map(service -> requests.listShared(service).thenAccept(listing -> {
-                            if (listing.instances().stream().anyMatch(ConsulInstances::isThere)) {
+                            if (listing.instances().stream().anyMatch(ConsulInstances::isInService)) {
                                 names.add(service);
                             }
                         }))

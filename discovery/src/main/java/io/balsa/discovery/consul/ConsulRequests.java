@@ -1,10 +1,10 @@
 package io.balsa.discovery.consul;
 
+import io.balsa.backends.SharedReads;
 import io.balsa.backends.consul.ConsulAnswer;
 import io.balsa.backends.consul.ConsulFailures;
 import io.balsa.backends.consul.ConsulThreads;
 import java.math.BigInteger;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,11 +63,8 @@ final class ConsulRequests implements AutoCloseable {
     private final ConsulThreads changing = new ConsulThreads("balsa-discovery-consul-change", CHANGES);
     private final ConsulThreads reading = new ConsulThreads("balsa-discovery-consul-read", READS);
     private final ConsulThreads beating = new ConsulThreads("balsa-discovery-consul-heartbeat", HEARTBEATS);
-    /**
-     * The services that {@link #listShared} is reading now. The value is the next read, for which later calls wait; null if there
-     * was no later call. Guarded by this.
-     */
-    private final Map<String, CompletableFuture<Listing>> shared = new HashMap<>();
+    private final SharedReads<String, Listing> shared =
+            new SharedReads<>(service -> list(service, ConsistencyMode.DEFAULT));
 
     ConsulRequests(Consul client) {
         this.client = client;
@@ -147,37 +144,7 @@ final class ConsulRequests implements AutoCloseable {
 
     /** Lists a service, read after this call. Calls during a running read share the next one. */
     CompletableFuture<Listing> listShared(String service) {
-        synchronized (this) {
-            if (shared.containsKey(service)) {
-                return shared.computeIfAbsent(service, name -> new CompletableFuture<>());
-            }
-            shared.put(service, null);
-        }
-        CompletableFuture<Listing> listing = new CompletableFuture<>();
-        readShared(service, listing);
-        return listing;
-    }
-
-    // The future of the list receives every failure.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private void readShared(String service, CompletableFuture<Listing> listing) {
-        list(service, ConsistencyMode.DEFAULT).whenComplete((answer, failure) -> {
-            CompletableFuture<Listing> next;
-            synchronized (this) {
-                next = shared.remove(service);
-                if (next != null) {
-                    shared.put(service, null);
-                }
-            }
-            if (next != null) {
-                readShared(service, next);
-            }
-            if (failure == null) {
-                listing.complete(answer);
-            } else {
-                listing.completeExceptionally(failure);
-            }
-        });
+        return shared.read(service);
     }
 
     /** Lists a service now. */

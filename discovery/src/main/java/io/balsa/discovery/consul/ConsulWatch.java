@@ -7,10 +7,12 @@ import io.balsa.raft.client.Timer;
 import io.balsa.raft.port.Backoff;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.kiwiproject.consul.model.health.ServiceHealth;
 import org.kiwiproject.consul.option.ConsistencyMode;
 
 /**
@@ -49,6 +51,9 @@ final class ConsulWatch implements Registration {
     private long last = -1;
     /** The index that the next query names; 0 for the present list. */
     private long next;
+
+    /** A change of the token's permissions changes the list, but not its index. */
+    private List<ServiceHealth> lastInstances = List.of();
 
     private int failures;
 
@@ -109,12 +114,13 @@ final class ConsulWatch implements Registration {
         boolean isBackwards = index < last;
         if (last < 0 || isBackwards) {
             listener.listed(ConsulRegistry.read(listing));
-        } else if (index > last) {
+        } else if (index > last || !listing.instances().equals(lastInstances)) {
             listener.followed(ConsulRegistry.read(listing));
         } else {
             listener.unchanged(Duration.ZERO);
         }
         last = index;
+        lastInstances = listing.instances();
         // Consul always answers a query with the index 0 at once.
         next = isBackwards ? 0 : Math.max(1, index);
     }

@@ -17,7 +17,7 @@ import org.kiwiproject.consul.model.health.ServiceHealth;
 
 /**
  * The TTL check of an instance that Balsa registered. Its notes contain the time of the registration, to find the latest of two,
- * and the status that the instance reported.
+ * the process that registered it, and the status that the instance reported.
  *
  * @param serviceId the id of the instance at Consul
  * @param notes the notes, whose order is that of the registration times
@@ -31,6 +31,7 @@ record Heartbeat(String serviceId, String notes, State state) {
 
     private static final String UNHEALTHY = "The instance says that it is unhealthy";
 
+    private static final String BEFORE_OWNER = " by ";
     private static final String BEFORE_STATUS = ", as ";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "'Registered at 'yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
@@ -39,11 +40,11 @@ record Heartbeat(String serviceId, String notes, State state) {
     /** Consul removes a service that is critical for too long, even if its heartbeats come. */
     private static final Duration UNHEALTHY_FOR = Duration.ofHours(24);
 
-    static Heartbeat of(ServiceInstance instance, Instant registered) {
+    static Heartbeat of(ServiceInstance instance, Instant registered, String owner) {
         String status = instance.status().name().toLowerCase(Locale.ROOT);
         return new Heartbeat(
                 ConsulInstances.serviceId(instance.name(), instance.id()),
-                TIME.format(registered.truncatedTo(ChronoUnit.MICROS)) + BEFORE_STATUS + status,
+                TIME.format(registered.truncatedTo(ChronoUnit.MICROS)) + BEFORE_OWNER + owner + BEFORE_STATUS + status,
                 stateOf(instance));
     }
 
@@ -90,6 +91,10 @@ record Heartbeat(String serviceId, String notes, State state) {
             }
         }
         return Optional.empty();
+    }
+
+    static boolean isOwnedBy(String owner, ServiceHealth listed) {
+        return find(listed).flatMap(HealthCheck::getNotes).orElse("").contains(BEFORE_OWNER + owner + BEFORE_STATUS);
     }
 
     /** Whether a listed instance was registered by this heartbeat's registration, or by a later one. */

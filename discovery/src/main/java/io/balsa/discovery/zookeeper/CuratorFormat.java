@@ -156,6 +156,10 @@ final class CuratorFormat {
         }
         String springStatus = payload.remove(SPRING_STATUS);
         boolean isUp = isEnabled && (springStatus == null || springStatus.equalsIgnoreCase(SPRING_UP));
+        if (!isUp) {
+            // It was taken out of service, so it gets no calls even if most instances are unhealthy.
+            payload.put(ServiceInstance.WEIGHT, "0");
+        }
         return new ServiceInstance(
                 service,
                 id,

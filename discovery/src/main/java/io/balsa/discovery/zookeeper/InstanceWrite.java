@@ -7,8 +7,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 
@@ -30,9 +30,13 @@ final class InstanceWrite {
         this.acl = acl;
     }
 
-    /** Makes one attempt. Returns the session that has the node. */
-    CompletableFuture<Long> send(ZooKeeper session) {
-        return create(session)
+    /**
+     * Makes one attempt. Returns the session that has the node.
+     *
+     * @param isUpdate whether the node probably exists. A creation that fails costs the servers as much as any write
+     */
+    CompletableFuture<Long> send(ZooKeeper session, boolean isUpdate) {
+        return (isUpdate ? replace(session) : create(session))
                 .exceptionallyCompose(failure -> switch (Failures.code(failure)) {
                     case NONODE ->
                         Requests.createFolder(session, NodePaths.parent(path), acl, CreateMode.CONTAINER)
@@ -65,16 +69,22 @@ final class InstanceWrite {
         return Requests.exists(session, path, null)
                 .thenCompose(stat -> unlessStopped(() -> {
                     if (stat.isEmpty()) {
-                        return CompletableFuture.failedFuture(new KeeperException.NoNodeException(path));
+                        return create(session);
                     }
                     if (stat.get().getEphemeralOwner() == session.getSessionId()) {
-                        return Requests.update(session, path, data);
+                        return Requests.update(session, path, data, stat.get().getVersion());
                     }
-                    return Requests.transact(
-                            session,
-                            path,
-                            Op.delete(path, stat.get().getVersion()),
-                            Op.create(path, data, acl, CreateMode.EPHEMERAL));
+                    return takeOver(session, stat.get().getVersion());
                 }));
+    }
+
+    /** Gives the new node another version than the old one, so that a deletion by the old owner that is in flight fails. */
+    private CompletableFuture<Void> takeOver(ZooKeeper session, int version) {
+        Op delete = Op.delete(path, version);
+        Op create = Op.create(path, data, acl, CreateMode.EPHEMERAL);
+        boolean isWritable = acl.stream().anyMatch(entry -> (entry.getPerms() & ZooDefs.Perms.WRITE) != 0);
+        return version == 0 && isWritable
+                ? Requests.transact(session, path, delete, create, Op.setData(path, data, 0))
+                : Requests.transact(session, path, delete, create);
     }
 }

@@ -45,14 +45,22 @@ final class Leftovers {
         repeated.send(
                 deletion,
                 () -> ensemble.connected()
-                        .map(session -> stat(session, path).thenCompose(stat -> delete(session, path, stat, deletion)))
+                        .map(session -> deleteOwn(session, path, deletion).thenAccept(deleted -> {}))
                         .orElseGet(() -> CompletableFuture.failedFuture(ensemble.unreachable())),
                 failure -> ensemble.isOpen());
     }
 
-    /** The node's present state. After a reconnect, the server may not have applied the creation whose answer was lost. */
-    private static CompletableFuture<Optional<Stat>> stat(ZooKeeper session, String path) {
-        return Requests.confirm(session, path).thenCompose(done -> Requests.exists(session, path, null));
+    /**
+     * Makes one attempt to delete a node, if it belongs to this session.
+     *
+     * @param deletion nothing is deleted once this is done
+     * @return whether this attempt deleted the node
+     */
+    CompletableFuture<Boolean> deleteOwn(ZooKeeper session, String path, CompletableFuture<Void> deletion) {
+        // The server may not have applied a takeover yet, or a creation whose response was lost.
+        return Requests.confirm(session, path)
+                .thenCompose(done -> Requests.exists(session, path, null))
+                .thenCompose(stat -> delete(session, path, stat, deletion));
     }
 
     /** Cancels a deletion, because the node is wanted again or another request will delete it. Returns whether there was one. */
@@ -62,14 +70,14 @@ final class Leftovers {
     }
 
     /** Synchronized, so that the deletion is sent before the requests of a new registration. */
-    private synchronized CompletableFuture<Void> delete(
+    private synchronized CompletableFuture<Boolean> delete(
             ZooKeeper session, String path, Optional<Stat> stat, CompletableFuture<Void> deletion) {
         // A node of an earlier session ends with that session, and another process may have registered the instance
         // meanwhile.
         boolean isOwn = stat.isPresent() && stat.get().getEphemeralOwner() == session.getSessionId();
         return isOwn && !deletion.isDone()
                 ? Requests.ifThere(Requests.delete(session, path, stat.get().getVersion()))
-                        .thenApply(done -> null)
-                : CompletableFuture.completedFuture(null);
+                        .thenApply(done -> true)
+                : CompletableFuture.completedFuture(false);
     }
 }

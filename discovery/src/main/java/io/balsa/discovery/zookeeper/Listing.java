@@ -9,12 +9,14 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ZKConfig;
+import org.apache.zookeeper.data.Stat;
 
 /**
  * Reads all instances of some services, with a bounded number of requests under way.
@@ -70,6 +72,10 @@ final class Listing {
 
     private void readRoot(String path, Watcher watching) {
         Requests.exists(session, path, watching)
+                // A node above the root only provides the index, so the list does not need the permission to read it.
+                .exceptionallyCompose(failure -> Failures.code(failure) == Code.NOAUTH && !path.equals(scope.root())
+                        ? CompletableFuture.completedFuture(Optional.of(new Stat()))
+                        : CompletableFuture.failedFuture(failure))
                 .whenComplete((stat, failure) -> ended(failure, () -> {
                     if (stat.isPresent() && path.equals(scope.root())) {
                         readBelow(path, stat.get().getNumChildren());
@@ -89,7 +95,10 @@ final class Listing {
                     : failure;
             ended(told, () -> {
                 seen(children.stat().getPzxid());
-                children.names().forEach(name -> begin(() -> readNode(path + "/" + name)));
+                children.names().stream()
+                        .map(name -> path + "/" + name)
+                        .filter(scope::concerns)
+                        .forEach(child -> begin(() -> readNode(child)));
             });
         }));
     }

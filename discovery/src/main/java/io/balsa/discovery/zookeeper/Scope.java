@@ -27,6 +27,11 @@ record Scope(NodePaths paths, ServiceSelection selection, String root) {
         };
     }
 
+    /** Whether a node below the root can be or contain an instance of these services. The client may not be allowed to read others. */
+    boolean concerns(String path) {
+        return selection.includes(paths.serviceOf(path)) || mayContinueBelow(path);
+    }
+
     /** The instance of a node; empty if the node does not belong to these services. */
     Optional<ServiceInstance> instance(String path, byte[] data) {
         String service = paths.serviceOf(path);

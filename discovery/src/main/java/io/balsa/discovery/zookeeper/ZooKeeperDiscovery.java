@@ -21,7 +21,8 @@ import org.apache.curator.framework.CuratorFramework;
  * {@code LEASE} read, because ZooKeeper has no lease reads, and a read after its {@code sync} can be stale.
  *
  * <p>Not guaranteed: a watch may not report each single change. Of several changes in quick succession, or during a lost
- * connection, it reports the last one. The instances of a dead process are removed after the session timeout.
+ * connection, it reports the last one. The instances of a dead process are removed after the session timeout. ZooKeeper
+ * does not notify a watch of changes to a node that the client may not read.
  *
  * <p>Limits: ZooKeeper lists the instances of a service in one answer, of 1 MiB by default, which is enough for 25,000 ids of 36
  * characters. For more, raise {@code -Djute.maxbuffer} of the clients. Servers before 3.6 have no persistent watches: there, each

@@ -1,5 +1,6 @@
 package io.balsa.discovery.zookeeper;
 
+import io.balsa.backends.SharedReads;
 import io.balsa.backends.zookeeper.Ensemble;
 import io.balsa.backends.zookeeper.Failures;
 import io.balsa.backends.zookeeper.Requests;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Watcher;
@@ -49,6 +51,7 @@ final class ZooKeeperRegistry extends DescribedRegistry {
     private final Ensemble ensemble;
     private final NodePaths paths;
     private final Leftovers leftovers;
+    private final SharedReads<ZooKeeper, Void> confirmations;
     /** The sessions in which this process registered its instances, by the paths of their nodes. */
     private final Map<String, Long> registered = new ConcurrentHashMap<>();
     /** The sessions that watch these nodes. Each node was right at its last read, and has not changed since then. */
@@ -81,6 +84,7 @@ final class ZooKeeperRegistry extends DescribedRegistry {
         ensemble = new Ensemble(client, options.requestTimeout(), timer);
         paths = new NodePaths(client.getNamespace(), options.basePath());
         leftovers = new Leftovers(ensemble, timer);
+        confirmations = new SharedReads<>(session -> Requests.confirm(session, paths.base()));
     }
 
     @Override
@@ -93,7 +97,9 @@ final class ZooKeeperRegistry extends DescribedRegistry {
         }
         boolean wasLeft = leftovers.forget(path);
         InstanceWrite write = new InstanceWrite(path, data, options.acl());
-        return ensemble.change(what("register", instance.name(), instance.id()), write::send)
+        return ensemble.change(
+                        what("register", instance.name(), instance.id()),
+                        session -> write.send(session, registered.containsKey(path)))
                 .whenComplete((session, failure) -> {
                     write.stop();
                     if (failure == null) {
@@ -163,6 +169,26 @@ final class ZooKeeperRegistry extends DescribedRegistry {
                 });
     }
 
+    @Override
+    public CompletableFuture<Boolean> release(ServiceInstance instance) {
+        String path = paths.instance(instance.name(), instance.id());
+        registered.remove(path);
+        CompletableFuture<Void> deletion = new CompletableFuture<>();
+        AtomicInteger attempts = new AtomicInteger();
+        return ensemble.change(what("deregister", instance.name(), instance.id()), session -> {
+                    attempts.incrementAndGet();
+                    return leftovers.deleteOwn(session, path, deletion);
+                })
+                .whenComplete((deleted, failure) -> {
+                    deletion.complete(null);
+                    if (failure != null) {
+                        leftovers.delete(path);
+                    }
+                })
+                // An attempt without a response may have deleted it.
+                .thenApply(deleted -> deleted || attempts.get() > 1);
+    }
+
     /** @param isRepeated whether the node may be gone because an earlier request has deleted it */
     private static CompletableFuture<Boolean> delete(ZooKeeper session, String path, boolean isRepeated) {
         return Requests.delete(session, path, -1)
@@ -187,7 +213,7 @@ final class ZooKeeperRegistry extends DescribedRegistry {
 
     private CompletableFuture<Void> upToDate(ZooKeeper session, ReadConsistency consistency) {
         return switch (consistency) {
-            case LINEARIZABLE, LEASE -> Requests.confirm(session, paths.base());
+            case LINEARIZABLE, LEASE -> confirmations.read(session);
             case SESSION, LOCAL -> CompletableFuture.completedFuture(null);
         };
     }

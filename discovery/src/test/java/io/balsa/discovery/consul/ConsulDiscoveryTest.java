@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.backends.consul.ConsulAgent;
 import io.balsa.backends.consul.ConsulServer;
 import io.balsa.discovery.Capability;
 import io.balsa.discovery.DiscoveryOptions;
@@ -268,8 +269,8 @@ class ConsulDiscoveryTest {
 
             agent.kill();
             agent.loseServices();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(list(one, old.name()))
-                    .containsExactly(old.withStatus(ServiceStatus.UNHEALTHY)));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(list(one, old.name())).isEmpty());
             assertThat(one.deregister(old.name(), old.id())).isTrue();
             assertThat(list(one, old.name())).isEmpty();
             agent.start();

@@ -17,7 +17,7 @@ class HeartbeatTest {
     private static final Instant TIME = Instant.parse("2026-01-02T03:04:05.5Z");
 
     private static RegCheck check(ServiceInstance instance) {
-        return Heartbeat.of(instance, TIME)
+        return Heartbeat.of(instance, TIME, "p1")
                 .check(ConsulDiscoveryOptions.defaults()
                         .withTtl(Duration.ofMillis(1_500))
                         .withDeregisterAfter(Duration.ofMinutes(2)));
@@ -29,7 +29,7 @@ class HeartbeatTest {
         assertThat(check.getId()).contains("service:orders:a%2F1");
         assertThat(check.getTtl()).contains("1500ms");
         assertThat(check.getDeregisterCriticalServiceAfter()).contains("120s");
-        assertThat(check.getNotes()).contains("Registered at 2026-01-02T03:04:05.500000Z, as healthy");
+        assertThat(check.getNotes()).contains("Registered at 2026-01-02T03:04:05.500000Z by p1, as healthy");
     }
 
     @Test
@@ -41,8 +41,9 @@ class HeartbeatTest {
 
     @Test
     void ordersRegistrationsByTheirTime() {
-        String before = Heartbeat.of(INSTANCE, TIME).notes();
-        assertThat(Heartbeat.of(INSTANCE, TIME.plusNanos(1_000)).notes()).isGreaterThan(before);
-        assertThat(Heartbeat.of(INSTANCE, TIME.plusSeconds(500_000)).notes()).isGreaterThan(before);
+        String before = Heartbeat.of(INSTANCE, TIME, "p1").notes();
+        assertThat(Heartbeat.of(INSTANCE, TIME.plusNanos(1_000), "p1").notes()).isGreaterThan(before);
+        assertThat(Heartbeat.of(INSTANCE, TIME.plusSeconds(500_000), "p1").notes())
+                .isGreaterThan(before);
     }
 }

@@ -69,7 +69,8 @@ class CuratorFormatTest {
                         .orElseThrow();
         assertThat(read.zone()).isEqualTo("a");
         assertThat(read.status()).isEqualTo(ServiceStatus.UNHEALTHY);
-        assertThat(read.metadata()).containsOnlyKeys("zone");
+        assertThat(read.metadata()).containsOnlyKeys("zone", "weight");
+        assertThat(read.weight()).isZero();
     }
 
     @Test

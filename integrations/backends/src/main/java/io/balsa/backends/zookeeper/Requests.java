@@ -84,11 +84,11 @@ public final class Requests {
                 });
     }
 
-    /** Replaces the data of a node. */
-    public static CompletableFuture<Void> update(ZooKeeper session, String path, byte[] data) {
+    /** Replaces the data of a node if it has this version. */
+    public static CompletableFuture<Void> update(ZooKeeper session, String path, byte[] data, int version) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         session.setData(
-                path, data, -1, (code, asked, context, stat) -> complete(answer, code, asked, () -> null), null);
+                path, data, version, (code, asked, context, stat) -> complete(answer, code, asked, () -> null), null);
         return answer;
     }
 

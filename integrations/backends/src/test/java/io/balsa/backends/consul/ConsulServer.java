@@ -23,7 +23,7 @@ import org.kiwiproject.consul.model.acl.ImmutablePolicy;
 import org.kiwiproject.consul.model.acl.ImmutablePolicyLink;
 import org.kiwiproject.consul.model.acl.ImmutableToken;
 
-/** A real Consul with one server on loopback. Its data are in a folder, and survive a restart. */
+/** A real Consul server on loopback. Its data are in a folder, and survive a restart. */
 public final class ConsulServer implements AutoCloseable {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
@@ -34,6 +34,8 @@ public final class ConsulServer implements AutoCloseable {
     private static final String MASTER_TOKEN = "b1a0c5c2-0000-4000-8000-000000000001";
 
     private final Path program;
+    private final String node;
+    private final String joining;
     private final List<String> settings;
     private final Path directory;
     private final int httpPort;
@@ -46,13 +48,24 @@ public final class ConsulServer implements AutoCloseable {
      * @param settings more of its configuration, each as in its files
      */
     public ConsulServer(Path directory, String... settings) {
+        this(directory, "n1", "-bootstrap-expect=1", List.of(settings));
+    }
+
+    private ConsulServer(Path directory, String node, String joining, List<String> settings) {
+        this.node = node;
+        this.joining = joining;
         program = TestServers.require("consul");
-        this.settings = List.of(settings);
+        this.settings = settings;
         this.directory = directory;
         List<Integer> ports = LocalPorts.free(3);
         httpPort = ports.get(0);
         otherPorts = ports.subList(1, 3);
         start();
+    }
+
+    /** Starts another server of this cluster. It becomes a voter about ten seconds later. */
+    public ConsulServer addServer(String name) {
+        return new ConsulServer(directory.resolve(name), name, "-retry-join=127.0.0.1:" + gossipPort(), settings);
     }
 
     public List<Integer> ports() {
@@ -83,21 +96,39 @@ public final class ConsulServer implements AutoCloseable {
 
     /** A new client that may do only what these rules allow. */
     public Consul clientWithPolicy(String rules) {
+        return client(token("policy-" + UUID.randomUUID(), rules));
+    }
+
+    /** Replaces the rules of a policy. */
+    public void changePolicy(String name, String rules) {
         Consul master = client(MASTER_TOKEN);
         try {
-            String name = "policy-" + UUID.randomUUID();
+            String id = master.aclClient().readPolicyByName(name).id();
+            master.aclClient()
+                    .updatePolicy(
+                            id,
+                            ImmutablePolicy.builder().name(name).rules(rules).build());
+        } finally {
+            master.destroy();
+        }
+    }
+
+    /** A new token with a new policy of this name. */
+    public String token(String name, String rules) {
+        Consul master = client(MASTER_TOKEN);
+        try {
             // The server accepts the present type of tokens a moment after its start.
             await().atMost(PATIENCE).ignoreExceptions().until(() -> master.aclClient()
                     .createPolicy(
                             ImmutablePolicy.builder().name(name).rules(rules).build())
                     .name()
                     .equals(name));
-            return client(master.aclClient()
+            return master.aclClient()
                     .createToken(ImmutableToken.builder()
                             .addPolicies(
                                     ImmutablePolicyLink.builder().name(name).build())
                             .build())
-                    .secretId());
+                    .secretId();
         } finally {
             master.destroy();
         }
@@ -110,8 +141,8 @@ public final class ConsulServer implements AutoCloseable {
                     program.toString(),
                     "agent",
                     "-server",
-                    "-bootstrap-expect=1",
-                    "-node=n1",
+                    joining,
+                    "-node=" + node,
                     "-disable-host-node-id",
                     "-data-dir=" + directory.resolve("data"),
                     "-bind=127.0.0.1",

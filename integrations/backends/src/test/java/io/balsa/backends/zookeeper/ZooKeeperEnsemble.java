@@ -56,6 +56,7 @@ public final class ZooKeeperEnsemble implements AutoCloseable {
             properties.setProperty("initLimit", "40");
             properties.setProperty("syncLimit", "10");
             properties.setProperty("maxSessionTimeout", "60000");
+            properties.setProperty("maxClientCnxns", "0");
             properties.setProperty("dataDir", data.toString());
             properties.setProperty("clientPortAddress", "127.0.0.1");
             properties.setProperty("clientPort", ports.get(3 * i).toString());

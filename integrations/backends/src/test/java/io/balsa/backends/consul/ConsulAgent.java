@@ -1,9 +1,8 @@
-package io.balsa.discovery.consul;
+package io.balsa.backends.consul;
 
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.TestServers;
-import io.balsa.backends.consul.ConsulServer;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
@@ -17,28 +16,39 @@ import java.util.stream.Stream;
 import org.kiwiproject.consul.Consul;
 
 /** An agent on another machine of a Consul cluster, which is no server. */
-final class ConsulAgent implements AutoCloseable {
+public final class ConsulAgent implements AutoCloseable {
     private static final Duration PATIENCE = TestTimeouts.DEFAULT;
 
     private final ConsulServer server;
     private final Path directory;
     private final String node;
+    private final String token;
     private final List<Integer> ports = LocalPorts.free(2);
     private Process process;
 
     /** Starts it; returns when the cluster knows it. */
-    ConsulAgent(ConsulServer server, Path directory, String node) {
+    public ConsulAgent(ConsulServer server, Path directory, String node) {
+        this(server, directory, node, "");
+    }
+
+    /** @param token for the requests that have none */
+    public ConsulAgent(ConsulServer server, Path directory, String node, String token) {
+        this.token = token;
         this.server = server;
         this.directory = directory;
         this.node = node;
         start();
     }
 
-    String address() {
+    public int port() {
+        return ports.get(0);
+    }
+
+    public String address() {
         return "http://127.0.0.1:" + ports.get(0);
     }
 
-    void start() {
+    public void start() {
         try {
             process = new ProcessBuilder(
                             TestServers.require("consul").toString(),
@@ -54,6 +64,9 @@ final class ConsulAgent implements AutoCloseable {
                             "-retry-join=127.0.0.1:" + server.gossipPort(),
                             "-retry-interval=1s",
                             "-log-level=warn",
+                            "-hcl=acl { enabled = true, token_ttl = \"1s\", policy_ttl = \"1s\", tokens { default = \""
+                                    + token + "\" } }",
+                            "-hcl=limits { http_max_conns_per_client = 10000 }",
                             "-hcl=disable_update_check = true")
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -74,14 +87,20 @@ final class ConsulAgent implements AutoCloseable {
         }
     }
 
+    /** Stops it as a service manager does, so that it leaves the cluster. */
+    public void stop() {
+        process.destroy();
+        process.onExit().join();
+    }
+
     /** Kills it without a message to other agents. */
-    void kill() {
+    public void kill() {
         process.destroyForcibly();
         process.onExit().join();
     }
 
     /** Takes its services from its disk, while it does not run. */
-    void loseServices() {
+    public void loseServices() {
         for (String part : List.of("services", "checks")) {
             try (Stream<Path> files = Files.walk(directory.resolve(part))) {
                 files.sorted(Comparator.reverseOrder()).forEach(ConsulAgent::delete);

@@ -11,7 +11,7 @@ public final class RunningServers implements Servers {
     private final Runnable starting;
     private final Runnable closing;
 
-    private RunningServers(List<Integer> ports, Runnable killing, Runnable starting, Runnable closing) {
+    public RunningServers(List<Integer> ports, Runnable killing, Runnable starting, Runnable closing) {
         this.ports = ports;
         this.killing = killing;
         this.starting = starting;

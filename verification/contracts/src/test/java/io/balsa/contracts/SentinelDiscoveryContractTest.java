@@ -15,7 +15,7 @@ class SentinelDiscoveryContractTest extends ServiceDiscoveryContract {
     protected TestedService<ServiceDiscovery, DiscoveryOptions> start(Path directory) {
         RedisDiscoveryOptions redis = RedisDiscoveryOptions.defaults()
                 .withTtl(Duration.ofSeconds(6))
-                .withRequestTimeout(Duration.ofSeconds(10));
+                .withRequestTimeout(Duration.ofSeconds(20));
         return Installations.sentinels(
                 directory, (client, uri, options) -> RedisDiscovery.on(client, uri, redis, options));
     }

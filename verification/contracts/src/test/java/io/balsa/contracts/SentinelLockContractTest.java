@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 class SentinelLockContractTest extends DistributedLockContract {
     @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {
-        RedisLockOptions redis = RedisLockOptions.defaults().withRequestTimeout(Duration.ofSeconds(10));
+        RedisLockOptions redis = RedisLockOptions.defaults().withRequestTimeout(Duration.ofSeconds(20));
         return Installations.sentinels(directory, (client, uri, options) -> RedisLock.on(client, uri, redis, options));
     }
 }

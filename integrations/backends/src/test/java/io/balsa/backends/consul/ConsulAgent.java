@@ -64,8 +64,9 @@ public final class ConsulAgent implements AutoCloseable {
                             "-retry-join=127.0.0.1:" + server.gossipPort(),
                             "-retry-interval=1s",
                             "-log-level=warn",
-                            "-hcl=acl { enabled = true, token_ttl = \"1s\", policy_ttl = \"1s\", tokens { default = \""
-                                    + token + "\" } }",
+                            "-hcl=acl { enabled = " + !token.isEmpty()
+                                    + ", token_ttl = \"1s\", policy_ttl = \"1s\", tokens { default = \"" + token
+                                    + "\" } }",
                             "-hcl=limits { http_max_conns_per_client = 10000 }",
                             "-hcl=disable_update_check = true")
                     .redirectErrorStream(true)
@@ -82,6 +83,10 @@ public final class ConsulAgent implements AutoCloseable {
                     .until(() -> client.healthClient().getNodeChecks(node).getResponse().stream()
                             .anyMatch(check -> check.getCheckId().equals("serfHealth")
                                     && check.getStatus().equals("passing")));
+            // A new agent resolves tokens only once it has learned the servers' ACL mode.
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> client.agentClient().getServices() != null);
         } finally {
             client.destroy();
         }

@@ -69,7 +69,7 @@ final class ConsulBackend implements LockBackend {
         keeping = new ConsulThreads("balsa-lock-consul-keep", half);
         cleaning = new ConsulThreads("balsa-lock-consul-clean", half);
         cleaner = new ConsulCleaner(requests, cleaning, timer);
-        holdings = new ConsulHoldings(options.lockDelay(), keys, requests, keeping, timer);
+        holdings = new ConsulHoldings(options.lockDelay(), keys, requests, timer);
         queue = new ConsulQueue(acquiring, timer, new ConsulWatch(requests, acquiring, timer));
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.lock.consul;
 
+import io.balsa.backends.consul.ConsulFailures;
 import io.balsa.backends.consul.ConsulThreads;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.Timer;
@@ -7,6 +8,7 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,23 +32,25 @@ final class ConsulHoldings {
     private static final int ROUNDS_PER_DELAY = 6;
 
     /** More locks than this are confirmed by one read of the whole prefix. */
-    private static final int MAX_SINGLE_READS = 64;
+    private static final int MAX_SINGLE_READS = 16;
 
     private final Duration lockDelay;
     private final long roundNanos;
     private final ConsulKeys keys;
     private final ConsulRequests requests;
-    private final ConsulThreads threads;
+
+    /** Its own, so that a burst of other requests costs no lease. They exit when they are idle. */
+    private final ConsulThreads threads = new ConsulThreads("balsa-lock-consul-confirm", MAX_SINGLE_READS);
+
     private final Timer timer;
     private final Map<String, Held> bySession = new ConcurrentHashMap<>();
     private final AtomicBoolean hasNextRound = new AtomicBoolean();
 
-    ConsulHoldings(Duration lockDelay, ConsulKeys keys, ConsulRequests requests, ConsulThreads threads, Timer timer) {
+    ConsulHoldings(Duration lockDelay, ConsulKeys keys, ConsulRequests requests, Timer timer) {
         this.lockDelay = lockDelay;
         this.roundNanos = lockDelay.toNanos() / ROUNDS_PER_DELAY;
         this.keys = keys;
         this.requests = requests;
-        this.threads = threads;
         this.timer = timer;
         if (lockDelay.compareTo(MIN_LOCK_DELAY) < 0) {
             LOG.warn(
@@ -96,15 +100,21 @@ final class ConsulHoldings {
     }
 
     private void round() {
-        if (bySession.values().stream().filter(Held::isDue).count() <= MAX_SINGLE_READS) {
-            bySession.values().forEach(Held::readIfDue);
+        List<Held> due = bySession.values().stream().filter(Held::isDue).toList();
+        if (due.size() <= MAX_SINGLE_READS) {
+            due.forEach(Held::read);
             return;
         }
         long sentNanos = SystemClock.INSTANCE.nanoTime();
-        threads.ask(requests::holders)
-                .thenAccept(sessions -> sessions.forEach(session -> confirm(session, sentNanos)))
-                // The token may lack the permission to list keys.
-                .whenComplete((done, failure) -> bySession.values().forEach(Held::readIfDue));
+        threads.ask(requests::holders).whenComplete((sessions, failure) -> {
+            if (failure == null) {
+                sessions.forEach(session -> confirm(session, sentNanos));
+                due.stream().filter(held -> !sessions.contains(held.session)).forEach(Held::read);
+            } else if (ConsulFailures.isRefusal(failure)) {
+                // The token may read keys, but not list them.
+                due.forEach(Held::read);
+            }
+        });
     }
 
     private final class Held {
@@ -141,8 +151,8 @@ final class ConsulHoldings {
             }
         }
 
-        void readIfDue() {
-            if (!isDue() || !isReading.compareAndSet(false, true)) {
+        void read() {
+            if (remainingNanos() == 0 || !isReading.compareAndSet(false, true)) {
                 return;
             }
             long sentNanos = SystemClock.INSTANCE.nanoTime();

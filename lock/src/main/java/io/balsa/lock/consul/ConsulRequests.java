@@ -216,13 +216,13 @@ final class ConsulRequests {
     }
 
     /** The sessions that hold a key under the prefix, confirmed by a majority of the servers. */
-    List<String> holders() {
+    Set<String> holders() {
         QueryOptions query = ImmutableQueryOptions.builder()
                 .consistencyMode(ConsistencyMode.CONSISTENT)
                 .build();
         return client.keyValueClient().getValues(options.prefix(), query).stream()
                 .flatMap(value -> value.getSession().stream())
-                .toList();
+                .collect(Collectors.toSet());
     }
 
     private KeyState read(String key, ConsistencyMode mode) {

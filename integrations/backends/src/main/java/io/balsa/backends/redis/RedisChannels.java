@@ -30,7 +30,18 @@ public final class RedisChannels implements AutoCloseable {
     private static final int MOST_WAITING = 10_000;
 
     /** A channel, or a pattern for the names of channels. */
-    public record Subscription(String name, boolean isPattern) {}
+    public record Subscription(String name, boolean isPattern) {
+        // Java 17 caches a handle for the generated methods, which keeps a redeployed application's classes loaded.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Subscription that && name.equals(that.name) && isPattern == that.isPattern;
+        }
+
+        @Override
+        public int hashCode() {
+            return name.hashCode();
+        }
+    }
 
     /** Called on the thread of the loop. */
     public interface Listener {

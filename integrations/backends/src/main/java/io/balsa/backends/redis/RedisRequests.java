@@ -1,6 +1,7 @@
 package io.balsa.backends.redis;
 
 import io.balsa.backends.Loop;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.Uninterrupted;
 import io.lettuce.core.RedisChannelHandler;
@@ -316,7 +317,9 @@ public final class RedisRequests implements AutoCloseable {
                 loop.execute(link::close);
             }
             connectedMoves = servers.moves();
-            link = new Link<>(loop, this::connect);
+            // Netty leaves thread locals in a thread that connects. In a caller's, they would outlive a redeployment.
+            link = new Link<>(loop, () -> CompletableFuture.supplyAsync(this::connect, ApplicationThreads.shared())
+                    .thenCompose(opening -> opening));
         }
         return link.opened();
     }

@@ -74,7 +74,8 @@ final class SentinelMaster implements RedisServers {
         if (newest.isEmpty()) {
             whyNoMaster = "no sentinel names it: "
                     + sentinels.stream().map(Sentinel::failure).collect(Collectors.joining("; "));
-        } else if (newest.get().failover() == Failover.PROMOTING && current.contains(newest.get())) {
+        } else if (newest.get().failover() == Failover.PROMOTING
+                && current.stream().anyMatch(view -> view.failover() == Failover.PROMOTING)) {
             whyNoMaster = "its sentinels are promoting a replica";
             switchTo(null);
         } else if (master == null || !newest.get().hasMasterOf(named)) {

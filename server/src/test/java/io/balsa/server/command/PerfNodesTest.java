@@ -8,6 +8,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import java.util.List;
@@ -40,8 +41,17 @@ class PerfNodesTest {
                 1,
                 List.of(follower),
                 Optional.empty());
-        HealthReport report =
-                new HealthReport(1, diskMillis * 1_000_000, applyMillis * 1_000_000, 0, false, false, false, List.of());
+        HealthReport report = new HealthReport(
+                1,
+                diskMillis * 1_000_000,
+                applyMillis * 1_000_000,
+                0,
+                false,
+                false,
+                false,
+                List.of(),
+                ValidatorProbe.Sample.NONE,
+                false);
         return new ClusterStatus(List.of(new ClusterStatus.Answer(
                 HostAndPort.parse(ADDRESS), Optional.of(status), Optional.empty(), "", false, Optional.of(report))));
     }

@@ -73,6 +73,21 @@ class DiskStateTest extends GroupFixture {
     }
 
     @Test
+    void aRestartedMemberCatchesUpWithItsStoreWithoutAQuorum() throws Exception {
+        members.addresses.putAll(new Members("n2").addresses);
+        RaftGroup<WordStore> first = startIn(data);
+        RaftGroup<WordStore> second = start(members.builder("n2", data).diskState(WordStore::new));
+        add(first, "tea");
+        long stored = get(first.read(store -> first.status().lastApplied()));
+        get(first.read(open -> open)).sync();
+        first.close();
+        second.close();
+
+        RaftGroup<WordStore> alone = startIn(data);
+        await(() -> alone.status().lastApplied() >= stored);
+    }
+
+    @Test
     void aDeletedStoreIsRebuiltFromAWholeLog() throws Exception {
         Path directory = run("a", "raft-group", "tea", "milk");
         Files.delete(storeIn(directory));

@@ -203,6 +203,11 @@ public final class RaftCore {
         server.log.forgetInitialMembers();
     }
 
+    /** Tells a restarted server that it had applied this entry of its log, which is therefore committed. */
+    public void recoverCommitIndex(long appliedIndex) {
+        server.log.commitTo(Math.max(commitIndex(), appliedIndex));
+    }
+
     /** Takes one step: processes one event. */
     public void step(Input input) {
         if (input instanceof Input.Tick tick) {

@@ -10,6 +10,11 @@ import java.util.concurrent.Executor;
 
 /** A snapshot storage whose own snapshots only mark how far a store is durable. It makes the files for a follower on demand. Thread-safe. */
 public interface Checkpoints {
+    /** The last entry that the store had when it was opened, which is therefore committed. */
+    default long openedIndex() {
+        return 0;
+    }
+
     /** Whether a checkpoint is being made. Never blocks. */
     default boolean isCheckpointing() {
         return false;

@@ -216,7 +216,7 @@ final class NodeMachinery {
 
     private RaftCore newCore() {
         RaftOptions options = node.options;
-        return new RaftCore(
+        RaftCore core = new RaftCore(
                 new CoreOptions(
                         node.id,
                         initialMembers,
@@ -235,6 +235,11 @@ final class NodeMachinery {
                 restored,
                 node.log,
                 PromiseRecord.renew(node.hardStates, options.electionTimeout().toMillis()));
+        if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
+            // A store that is ahead of its node makes no checkpoint, and the next commit may need one for a follower.
+            core.recoverCommitIndex(checkpoints.openedIndex());
+        }
+        return core;
     }
 
     private Configuration initialMembers() {

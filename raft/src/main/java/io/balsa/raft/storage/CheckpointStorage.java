@@ -117,6 +117,11 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     }
 
     @Override
+    public long openedIndex() {
+        return machine.openedIndex();
+    }
+
+    @Override
     public boolean isCheckpointing() {
         return problems.isRunning();
     }

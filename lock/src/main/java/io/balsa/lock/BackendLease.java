@@ -58,7 +58,7 @@ final class BackendLease implements LockLease {
     /** What the application has of a lease that renews itself; null if it has this object. */
     private WeakReference<LockLease> handle;
 
-    private StackFrame acquiredAt;
+    private Optional<StackFrame> acquiredAt = Optional.empty();
     private Registration followed = () -> {};
     private State state = State.HELD;
     private Runnable cancelExpiry = () -> {};
@@ -102,7 +102,7 @@ final class BackendLease implements LockLease {
     }
 
     /** The lease for the application. While it refers to that, nothing is said about the place where the lock was acquired. */
-    synchronized LockLease handedOut(StackFrame place) {
+    synchronized LockLease handedOut(Optional<StackFrame> place) {
         LockLease handed = new ForwardingLease(this);
         handle = new WeakReference<>(handed);
         acquiredAt = place;
@@ -114,7 +114,7 @@ final class BackendLease implements LockLease {
      * that.
      */
     private void warnIfForgotten() {
-        StackFrame place;
+        Optional<StackFrame> place;
         synchronized (this) {
             if (handle == null || handle.get() != null || !listeners.isEmpty()) {
                 return;
@@ -123,11 +123,11 @@ final class BackendLease implements LockLease {
             place = acquiredAt;
         }
         LOG.warn(
-                "lock '{}' stays held and is renewed, but the application has forgotten its lease, which it acquired in {}; close"
+                "lock '{}' stays held and is renewed, but the application has forgotten its lease{}; close"
                         + " each lease, or keep a reference to it while the lock is needed, unless the application releases the lock"
                         + " by its key",
                 key(),
-                place);
+                place.map(frame -> ", which it acquired in " + frame).orElse(""));
     }
 
     /** Starts the expiry timer and automatic renewal, and listens for the end of the session. */

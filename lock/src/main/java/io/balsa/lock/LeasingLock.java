@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -33,12 +34,12 @@ public final class LeasingLock implements DistributedLock {
     private static final Duration LONGEST_WAIT = Duration.ofDays(3_650);
 
     private static final Log LOG = Log.of(LeasingLock.class);
-    private static final String PACKAGE = LeasingLock.class.getPackageName() + ".";
 
     private final LockBackend backend;
     private final LockOptions options;
     private final LeaseTimer timer;
     private final LockMeter meter = new LockMeter();
+    private final CallSites callSites = new CallSites();
 
     private final LeasesByKey leases;
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
@@ -96,6 +97,11 @@ public final class LeasingLock implements DistributedLock {
 
     @Override
     public CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait) {
+        return beginAsync(key, ttl, wait, Function.identity(), lease -> lease.ifPresent(LockLease::releaseAsync));
+    }
+
+    private <T> CompletableFuture<T> beginAsync(
+            String key, Duration ttl, Duration wait, Function<Optional<LockLease>, T> form, Consumer<T> release) {
         Origin origin = leases.asks(key, false);
         return LockFutures.passOn(
                 begin(key, ttl, wait, origin),
@@ -104,8 +110,8 @@ public final class LeasingLock implements DistributedLock {
                     leases.gets(key, origin, false);
                     answer.run();
                 }),
-                Function.identity(),
-                lease -> lease.ifPresent(LockLease::releaseAsync));
+                form,
+                release);
     }
 
     /** Acquires a lock. The future completes on a thread of the backend. */
@@ -115,8 +121,9 @@ public final class LeasingLock implements DistributedLock {
             throw new IllegalArgumentException(
                     "the wait for lock '" + key + "' is negative, " + wait + "; zero does not wait");
         }
-        Optional<StackFrame> place = options.autoRenew() ? placeOfCaller() : Optional.empty();
         long beganNanos = timer.nanoTime();
+        Optional<StackFrame> place = options.autoRenew() ? callSites.sample(beganNanos) : Optional.empty();
+
         Duration bounded = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
         CompletableFuture<Optional<Holding>> asked = backend.acquire(key, ttl, bounded);
         meter.begun();
@@ -137,16 +144,6 @@ public final class LeasingLock implements DistributedLock {
         return acquired;
     }
 
-    /** The place in the application that acquires a lock. */
-    private static Optional<StackFrame> placeOfCaller() {
-        return StackWalker.getInstance().walk(frames -> frames.filter(frame -> !isOfThisPackage(frame.getClassName()))
-                .findFirst());
-    }
-
-    private static boolean isOfThisPackage(String className) {
-        return className.startsWith(PACKAGE) && className.indexOf('.', PACKAGE.length()) < 0;
-    }
-
     private void count(Optional<Holding> holding, Throwable failure, long beganNanos) {
         if (failure != null && !(Futures.unwrap(failure) instanceof CancellationException)) {
             meter.failed();
@@ -159,11 +156,10 @@ public final class LeasingLock implements DistributedLock {
 
     @Override
     public CompletableFuture<LockLease> acquireAsync(String key, Duration ttl, Duration wait) {
-        CompletableFuture<Optional<LockLease>> asked = tryAcquireAsync(key, ttl, wait);
-        return LockFutures.passOn(
-                asked,
-                asked.newIncompleteFuture(),
-                Runnable::run,
+        return beginAsync(
+                key,
+                ttl,
+                wait,
                 lease -> lease.orElseThrow(() -> new LockNotAcquiredException(key, wait)),
                 LockLease::releaseAsync);
     }
@@ -175,7 +171,7 @@ public final class LeasingLock implements DistributedLock {
         List<BackendLease> superseded = leases.add(lease, origin, isOver, backend.isExclusive());
         lease.start();
         superseded.forEach(BackendLease::superseded);
-        return place.map(lease::handedOut).orElse(lease);
+        return options.autoRenew() ? lease.handedOut(place) : lease;
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -33,7 +32,17 @@ final class KeyTable {
     /** The bytes of all keys and values. */
     private long bytes;
 
-    private final AtomicLong partitionBytes = new AtomicLong();
+    private final PublishedBytes partitionBytes = new PublishedBytes();
+
+    /** Has one writer. A separate object, so that its readers do not keep a replaced table in memory. */
+    private static final class PublishedBytes implements LongSupplier {
+        private volatile long value;
+
+        @Override
+        public long getAsLong() {
+            return value;
+        }
+    }
 
     KeyTable(KeyHistory history) {
         this.history = history;
@@ -93,13 +102,13 @@ final class KeyTable {
 
     private void countPartition(KeyValue value, long addedBytes) {
         if (addedBytes != 0 && value.beginsWith(PARTITIONS)) {
-            partitionBytes.addAndGet(addedBytes);
+            partitionBytes.value = partitionBytes.getAsLong() + addedBytes;
         }
     }
 
     /** The heap of the keys of partition groups, for any thread. */
     LongSupplier partitionBytes() {
-        return partitionBytes::get;
+        return partitionBytes;
     }
 
     /** See {@link KeyHistory#trim}. */

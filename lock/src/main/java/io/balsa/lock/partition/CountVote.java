@@ -1,6 +1,7 @@
 package io.balsa.lock.partition;
 
 import java.util.Collection;
+import java.util.Optional;
 
 /**
  * Decides the number of partitions. It is stored beside the plan, whose format has no place for it.
@@ -24,14 +25,7 @@ record CountVote(int count, int agreed, int electorate, int fallback) {
         int oldest =
                 state.members().get(state.active().values().iterator().next()).count();
         CountVote last = state.plan()
-                // An earlier release updates only the plan.
-                .map(plan -> state.vote()
-                        .filter(vote -> vote.count == plan.count() && vote.agreed == plan.agreed())
-                        .orElseGet(() -> new CountVote(
-                                plan.count(),
-                                plan.agreed(),
-                                votes(plan.members().values(), plan.agreed()),
-                                0)))
+                .map(plan -> behind(plan, state.vote()))
                 .orElseGet(() -> new CountVote(oldest, oldest, 0, 0));
         int present = members.size();
         int loyal = votes(members, last.agreed);
@@ -46,7 +40,7 @@ record CountVote(int count, int agreed, int electorate, int fallback) {
                 return new CountVote(oldest, oldest, present, 0);
             }
             if (isMajority || hasWaited) {
-                return new CountVote(oldest, last.agreed, electorate, last.fallback == 0 ? last.count : last.fallback);
+                return last.provisionally(oldest);
             }
         }
         // A tie drops no partition.
@@ -57,6 +51,22 @@ record CountVote(int count, int agreed, int electorate, int fallback) {
                 : new CountVote(last.count, last.agreed, electorate, last.fallback);
     }
 
+    /** An earlier release updates only the plan, and takes being alone for unanimity. So its change of the count is provisional. */
+    private static CountVote behind(Plan plan, Optional<CountVote> stored) {
+        CountVote implied =
+                new CountVote(plan.count(), plan.agreed(), votes(plan.members().values(), plan.agreed()), 0);
+        CountVote vote = stored.orElse(implied);
+        if (vote.count == plan.count() && vote.agreed == plan.agreed()) {
+            return vote;
+        }
+        boolean isResized = vote.agreed == plan.agreed() || plan.count() != plan.agreed();
+        return isResized ? implied : vote.provisionally(plan.count());
+    }
+
+    private CountVote provisionally(int next) {
+        return new CountVote(next, agreed, electorate, fallback == 0 ? count : fallback);
+    }
+
     private static int votes(Collection<Member> members, int count) {
         return (int) members.stream().filter(member -> member.count() == count).count();
     }
@@ -64,12 +74,17 @@ record CountVote(int count, int agreed, int electorate, int fallback) {
     /** @throws IllegalArgumentException if the text is malformed */
     static CountVote parse(String text) {
         String[] fields = GroupState.fields(text, 4);
-        int fallback = Integer.parseInt(fields[3]);
-        return new CountVote(
+        CountVote vote = new CountVote(
                 Integer.parseInt(fields[0]),
                 Integer.parseInt(fields[1]),
                 Integer.parseInt(fields[2]),
-                GroupKeys.isCount(fallback) ? fallback : 0);
+                Integer.parseInt(fields[3]));
+        if (!GroupKeys.isCount(vote.count)
+                || !GroupKeys.isCount(vote.agreed)
+                || (vote.fallback != 0 && !GroupKeys.isCount(vote.fallback))) {
+            throw new IllegalArgumentException("a count is out of range");
+        }
+        return vote;
     }
 
     String text() {

@@ -25,9 +25,12 @@ import java.util.stream.Collectors;
  * @param shares the partitions of each id
  */
 record Plan(int count, int agreed, SortedMap<String, Member> members, Map<String, List<Integer>> shares) {
-    /** Whether the stored plan must be replaced. The counts that instances ask for are part of its members. */
+    /** Whether the stored plan or its vote must be replaced. There must be an active member. */
     static boolean isOutdated(GroupState state) {
+        CountVote vote = CountVote.next(state, false);
         return state.requestedCount().isPresent()
+                || vote.count() != state.count()
+                || !state.vote().equals(Optional.of(vote))
                 || state.plan()
                         .filter(last -> last.members.equals(membersOf(state)) && last.isBalanced(state))
                         .isEmpty();

@@ -14,7 +14,10 @@ class CountVoteTest {
     private final GroupKeys keys = new GroupKeys("work");
     private final GroupState state = new GroupState(keys);
 
-    /** A step has a digit per instance: the count that it asks for. Or it is a wait, a resize to 9, or a plan of an earlier release. */
+    /**
+     * A step has a digit per instance: the count that it asks for. Or it is a wait, or a resize to 9. After {@code mixed} an instance of an earlier release
+     * plans first, and after {@code old} there is no other.
+     */
     @ParameterizedTest
     @CsvSource({
         "canary first after an outage, 884 4 48 488, 8 8 8 8",
@@ -25,7 +28,11 @@ class CountVoteTest {
         "long outage, 884 4 wait 48, 8 8 4 8",
         "canary stops first, 884 88 8 4 48, 8 8 8 4 8",
         "outage after a resize, 884 resize 4 wait 488, 8 9 9 4 9",
-        "outage after an upgrade, 884 old 4, 8 8 8",
+        "outage after an upgrade, old884 4, 8 8",
+        "canary of an earlier release, 884 old4 mixed48 mixed488, 8 4 8 8",
+        "which has always planned, mixed884 old4 mixed488, 8 4 8",
+        "and follows a resize, 884 resize old4 mixed488, 8 9 4 9",
+        "rollback to an earlier release, 888 old444 mixed444 488, 8 4 4 4",
         "rollout and rollback, 888 884 844 44 444 488 888, 8 8 8 4 4 4 8",
         "all restart, 888 4 44, 8 8 4",
         "one instance, 8 4 46 6 8, 8 4 4 6 8",
@@ -35,20 +42,38 @@ class CountVoteTest {
     void decidesTheCount(String story, String steps, String expected) {
         List<String> counts = new ArrayList<>();
         for (String step : steps.split(" ", -1)) {
-            if (step.matches("\\d+")) {
+            String asked = step.replaceAll("\\D", "");
+            if (!asked.isEmpty()) {
                 List.copyOf(state.members().keySet())
                         .forEach(name -> state.set(keys.members() + name, Optional.empty()));
-                for (int i = 0; i < step.length(); i++) {
-                    set(keys.members() + i, new Member("id" + i, step.charAt(i) - '0', 0, false).text());
+                for (int i = 0; i < asked.length(); i++) {
+                    set(keys.members() + i, new Member("id" + i, asked.charAt(i) - '0', 0, false).text());
                 }
             }
             set(keys.resize(), step.equals("resize") ? "9" : "");
-            CountVote vote = CountVote.next(state, step.equals("wait"));
-            set(keys.plan(), Plan.next(state, vote).text());
-            set(keys.vote(), step.equals("old") ? "" : vote.text());
+            if (step.startsWith("old") || step.startsWith("mixed")) {
+                boolean decides = asked.chars().distinct().count() == 1 || state.count() == 0;
+                int count = decides ? asked.charAt(0) - '0' : state.count();
+                set(
+                        keys.plan(),
+                        Plan.next(state, new CountVote(count, count, 0, 0)).text());
+            }
+            if (step.equals("wait")) {
+                store(CountVote.next(state, true));
+            }
+            for (int updates = 0; !step.startsWith("old") && Plan.isOutdated(state); updates++) {
+                assertThat(updates).isLessThan(2);
+                store(CountVote.next(state, false));
+            }
             counts.add(String.valueOf(state.count()));
         }
         assertThat(String.join(" ", counts)).as(story).isEqualTo(expected);
+    }
+
+    private void store(CountVote vote) {
+        set(keys.plan(), Plan.next(state, vote).text());
+        set(keys.vote(), vote.text());
+        set(keys.resize(), "");
     }
 
     private void set(String key, String text) {

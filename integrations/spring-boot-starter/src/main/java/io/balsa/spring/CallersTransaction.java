@@ -49,8 +49,12 @@ final class CallersTransaction implements TransactionSynchronization {
                 .filter(held -> held.lease().isValid());
     }
 
-    /** A lock that a transaction of the calling thread keeps, or null. */
+    /** The innermost lock of the calling thread, or else one that its transaction keeps, or null. */
     static Held anyLock() {
+        Held innermost = CurrentLock.innermostLock();
+        if (innermost != null) {
+            return innermost;
+        }
         return (Held) TransactionSynchronizationManager.getResourceMap().values().stream()
                 .filter(HeldLock.class::isInstance)
                 .findAny()

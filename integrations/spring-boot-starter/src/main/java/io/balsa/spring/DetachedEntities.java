@@ -1,13 +1,17 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistrationException;
@@ -38,6 +42,7 @@ final class DetachedEntities
                 PostUpdateEventListener,
                 PostDeleteEventListener,
                 MergeEventListener {
+    private static final Log LOG = Log.of(DetachedEntities.class);
     private static final Map<Identity, Origin> ORIGINS = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
@@ -66,7 +71,9 @@ final class DetachedEntities
         /** Not the id, which may refer to entities. */
         final int idHash;
 
-        final Held readUnder = CurrentLock.innermostLock();
+        /** The lock under which it is known to be current, or null. */
+        Held readUnder = CurrentLock.innermostLock();
+
         RowState read;
         Write write;
         /** Its last merge, unless an earlier one has committed. The snapshots of its collections are outdated by that. */
@@ -186,6 +193,8 @@ final class DetachedEntities
     }
 
     static void install(EntityManagerFactory factory) {
+        // A closed factory may reach entities through its application's beans, which would then outlive each restart.
+        ORIGINS.values().removeIf(origin -> origin.persister.getFactory().isClosed());
         EventListenerRegistry registry =
                 factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
         DetachedEntities listener = new DetachedEntities();
@@ -223,11 +232,16 @@ final class DetachedEntities
 
     @Override
     public void onPostLoad(PostLoadEvent event) {
-        remember(
-                event.getEntity(),
-                event.getPersister(),
-                event.getId(),
-                event.getPersister().getValues(event.getEntity()));
+        Object entity = event.getEntity();
+        // The event has the persister of a proxy, which may be that of a superclass.
+        EntityEntry entry = event.getSession().getPersistenceContextInternal().getEntry(entity);
+        if (entry != null && !entry.getPersister().isVersioned()) {
+            remember(
+                    entity,
+                    entry.getPersister(),
+                    entry.getId(),
+                    entry.getPersister().getValues(entity));
+        }
     }
 
     @Override
@@ -268,7 +282,7 @@ final class DetachedEntities
 
     @Override
     public void onMerge(MergeEvent event) {
-        Held lock = CurrentLock.innermostLock();
+        Held lock = CallersTransaction.anyLock();
         Origin origin = lock == null ? null : originOf(event.getOriginal());
         SessionImplementor session = event.getSession();
         if (origin == null
@@ -291,29 +305,64 @@ final class DetachedEntities
         if (stored == null) {
             return;
         }
-        Object[] attributes = persister.getValues(entity);
-        for (int i = 0; i < attributes.length; i++) {
-            boolean isStale = attributes[i] instanceof PersistentCollection<?> collection
-                    ? !origin.isMerged() && isStale(collection, persister.getValue(managed, i), session)
-                    : persister.getPropertyUpdateability()[i]
-                            && origin.committed().differsAt(i, stored.committed(), session)
-                            // Two equal numbers may be two increments.
-                            && (attributes[i] instanceof Number
-                                    || new RowState(persister, attributes).differsAt(i, stored.committed(), session))
-                            && !origin.committed().isCommittedAt(i, id, session);
-            if (isStale) {
-                failCommit(
-                        session,
-                        stored,
-                        StaleEntity.failure(
-                                persister.getEntityName(),
-                                id,
-                                lock.lease().key(),
-                                "saving it would overwrite a newer '"
-                                        + persister.getPropertyNames()[i] + "'"));
-                return;
+        RowState before = stored.committed();
+        List<Integer> conflicts = staleAttributes(entity, managed, session)
+                .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
+                        // Two equal numbers may be two increments.
+                        || persister.getValue(entity, i) instanceof Number
+                        || RowState.of(persister, entity).differsAt(i, before, session))
+                .boxed()
+                .toList();
+        if (!conflicts.isEmpty()) {
+            StaleMerge merge = new StaleMerge(session, stored, id, origin.committed(), before, conflicts, lock);
+            if (!CallersTransaction.isActive()) {
+                throw merge.failure(conflicts.get(0));
+            }
+            TransactionSynchronizationManager.registerSynchronization(merge);
+        }
+    }
+
+    /**
+     * Notes which arguments of a locked method are current. The method may change their rows in transactions of its own before it saves them, which
+     * would look like another holder's work.
+     */
+    static void confirm(Object[] arguments, Held lock) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            return;
+        }
+        for (Object argument : arguments) {
+            Origin origin = originOf(argument);
+            if (origin != null
+                    && origin.readUnder != lock
+                    && isCurrent(Hibernate.unproxy(argument), origin.persister)) {
+                origin.readUnder = lock;
             }
         }
+    }
+
+    private static boolean isCurrent(Object entity, EntityPersister persister) {
+        try (SessionImplementor reader = PersistenceContexts.openReader(persister.getFactory())) {
+            Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
+            Object row = Hibernate.unproxy(reader.find(persister.getMappedClass(), id));
+            return row != null && staleAttributes(entity, row, reader).findAny().isEmpty();
+        } catch (RuntimeException e) {
+            // The method may not need the database.
+            LOG.debug("can't read the row of an argument", e);
+            return false;
+        }
+    }
+
+    /** The indexes of the attributes that an entity has read differently from its managed copy. */
+    private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session) {
+        Origin origin = originOf(entity);
+        RowState stored = originOf(managed).committed();
+        EntityPersister persister = origin.persister;
+        Object[] attributes = persister.getValues(entity);
+        return IntStream.range(0, attributes.length)
+                .filter(i -> attributes[i] instanceof PersistentCollection<?> collection
+                        ? !origin.isMerged() && isStale(collection, persister.getValue(managed, i), session)
+                        : persister.getPropertyUpdateability()[i]
+                                && origin.committed().differsAt(i, stored, session));
     }
 
     /** Merging the inverse side of an association writes nothing, unless it removes orphans. */
@@ -335,21 +384,49 @@ final class DetachedEntities
                 .equals(values.countElements(mapping, current.getStoredSnapshot()));
     }
 
-    /** Not the merge, since a repository also merges an entity in order to delete it. */
-    private static void failCommit(SessionImplementor session, Origin stored, RuntimeException failure) {
-        if (!CallersTransaction.isActive()) {
-            throw failure;
-        }
-        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            @Override
-            public void beforeCommit(boolean readOnly) {
-                if (!readOnly) {
-                    session.flush();
-                    if (!stored.isDeleted) {
-                        throw failure;
+    /**
+     * Decides at the commit, since a repository also merges an entity in order to delete it, and only the update shows which columns the database maintains.
+     *
+     * @param stored that of the managed copy
+     * @param read the row as the merged entity knew it
+     * @param before the row at the merge
+     */
+    private record StaleMerge(
+            SessionImplementor session,
+            Origin stored,
+            Object id,
+            RowState read,
+            RowState before,
+            List<Integer> conflicts,
+            Held lock)
+            implements TransactionSynchronization {
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            if (readOnly) {
+                return;
+            }
+            session.flush();
+            if (stored.isDeleted) {
+                return;
+            }
+            try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
+                Object row = Hibernate.unproxy(reader.find(stored.persister.getMappedClass(), id));
+                RowState written = stored.pending().row;
+                RowState after = row == null ? written : RowState.of(stored.persister, row);
+                for (int i : conflicts) {
+                    if (!before.isMaintainedAt(i, written, after, session) && !read.isCommittedAt(i, id, session)) {
+                        throw failure(i);
                     }
                 }
             }
-        });
+        }
+
+        RuntimeException failure(int attribute) {
+            return StaleEntity.failure(
+                    stored.persister.getEntityName(),
+                    id,
+                    lock.lease().key(),
+                    "saving it would overwrite a newer '" + stored.persister.getPropertyNames()[attribute] + "'");
+        }
     }
 }

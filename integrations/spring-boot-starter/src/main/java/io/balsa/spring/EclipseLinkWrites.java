@@ -38,7 +38,7 @@ final class EclipseLinkWrites extends DescriptorEventAdapter {
 
     @Override
     public void aboutToUpdate(DescriptorEvent event) {
-        Held lock = CurrentLock.innermostLock() == null ? CallersTransaction.anyLock() : CurrentLock.innermostLock();
+        Held lock = CallersTransaction.anyLock();
         if (lock == null || !(event.getQuery() instanceof WriteObjectQuery update)) {
             return;
         }

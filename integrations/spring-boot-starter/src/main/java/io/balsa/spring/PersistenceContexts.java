@@ -21,6 +21,8 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
 import org.hibernate.Transaction;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.EntityEntry;
@@ -227,13 +229,26 @@ final class PersistenceContexts {
         return sessions;
     }
 
+    /** Shares the thread's connection, if it has one: the callers that wait for the lock may hold all others. */
+    static SessionImplementor openReader(SessionFactory factory) {
+        for (SessionImplementor session : sessions()) {
+            if (session.getFactory() == factory
+                    && session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected()) {
+                return openReader(session);
+            }
+        }
+        return asReader(factory.openSession());
+    }
+
     static SessionImplementor openReader(SessionImplementor session) {
-        SessionImplementor reader =
-                (SessionImplementor) session.sessionWithOptions().connection().openSession();
+        return asReader(session.sessionWithOptions().connection().openSession());
+    }
+
+    private static SessionImplementor asReader(Session reader) {
         reader.setHibernateFlushMode(FlushMode.MANUAL);
         reader.setCacheMode(CacheMode.IGNORE);
         reader.setFetchBatchSize(BATCH_SIZE);
-        return reader;
+        return (SessionImplementor) reader;
     }
 
     /** Such a transaction loses no update, and its database may reject further queries. */

@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
+import java.time.temporal.Temporal;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -25,6 +27,10 @@ final class RowState {
     RowState(EntityPersister persister, Object[] attributes) {
         this.persister = persister;
         this.values = copy(persister.getPropertyTypes(), attributes);
+    }
+
+    static RowState of(EntityPersister persister, Object entity) {
+        return new RowState(persister, persister.getValues(entity));
     }
 
     private Object[] copy(Type[] types, Object[] attributes) {
@@ -77,6 +83,17 @@ final class RowState {
     }
 
     /**
+     * Whether an update has lost nothing of this attribute, since the database has replaced the written value: by the former one, as if it pads a
+     * string, or by its own timestamp. A number may have been changed by a later statement.
+     */
+    boolean isMaintainedAt(int index, RowState written, RowState after, SessionImplementor session) {
+        Object value = after.values[index];
+        return written.differsAt(index, after, session)
+                && !(value instanceof Number)
+                && (value instanceof Temporal || value instanceof Date || !differsAt(index, after, session));
+    }
+
+    /**
      * Whether the committed row still has this attribute. If the session sees another value, that is then from its own
      * transaction: a bulk update, plain JDBC or a trigger. Only a second connection can tell.
      */
@@ -97,8 +114,7 @@ final class RowState {
                     // A data source may route by thread.
                     return databaseOf(other).equals(database)
                             && row != null
-                            && !differsAt(index, new RowState(persister, persister.getValues(row)), (SessionImplementor)
-                                    other);
+                            && !differsAt(index, of(persister, row), (SessionImplementor) other);
                 } finally {
                     other.getTransaction().rollback();
                 }

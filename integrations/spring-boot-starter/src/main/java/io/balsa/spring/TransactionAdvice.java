@@ -65,6 +65,8 @@ final class TransactionAdvice implements MethodInterceptor {
                 // The fence may have waited for the commit of a previous holder.
                 PersistenceContexts.refresh(own.lease(), call);
             }
+        } else if (properties.refreshEntities() && guard instanceof LockGuard) {
+            held.ifPresent(lock -> DetachedEntities.confirm(call.getArguments(), lock));
         }
         return call.proceed();
     }

@@ -16,6 +16,8 @@ import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.IdClass;
+import jakarta.persistence.Inheritance;
+import jakarta.persistence.InheritanceType;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.Lob;
 import jakarta.persistence.ManyToOne;
@@ -193,6 +195,7 @@ abstract class BankTest extends OneNodeTest {
     record TotalId(long owner, int week) implements Serializable {}
 
     @Entity(name = "Asset")
+    @Inheritance(strategy = InheritanceType.JOINED)
     static class Asset {
         @Id
         long id;

@@ -27,6 +27,7 @@ final class ConsulAcquisition {
     private final Duration ttl;
     private final ConsulRequests requests;
     private final ConsulCleaner cleaner;
+    private final ConsulHoldings holdings;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
 
     private Optional<String> session = Optional.empty();
@@ -65,12 +66,19 @@ final class ConsulAcquisition {
         record Later() implements Outcome {}
     }
 
-    ConsulAcquisition(String lock, String key, Duration ttl, ConsulRequests requests, ConsulCleaner cleaner) {
+    ConsulAcquisition(
+            String lock,
+            String key,
+            Duration ttl,
+            ConsulRequests requests,
+            ConsulCleaner cleaner,
+            ConsulHoldings holdings) {
         this.lock = lock;
         this.key = key;
         this.ttl = ttl;
         this.requests = requests;
         this.cleaner = cleaner;
+        this.holdings = holdings;
     }
 
     CompletableFuture<Optional<Holding>> result() {
@@ -178,6 +186,11 @@ final class ConsulAcquisition {
         }
         Attempt attempt = new Attempt();
         Outcome outcome = attempt.run();
+        while (attempt.holding.filter(holdings::isStale).isPresent() && !result.isDone()) {
+            // Consul grants a lock again to the session that holds it.
+            attempt.holding = Optional.empty();
+            outcome = attempt.run();
+        }
         synchronized (this) {
             attempting = false;
             attempted = true;
@@ -245,7 +258,7 @@ final class ConsulAcquisition {
                 return new Outcome.Later();
             } catch (RuntimeException e) {
                 failure = Optional.of(ConsulFailures.ofChange(what, e));
-                mayHold = !ConsulFailures.isWithoutEffect(e);
+                mayHold |= !ConsulFailures.isWithoutEffect(e);
                 // A wait outlasts a restart of the agent, with another session if this one is in doubt.
                 boolean isFinal = ConsulFailures.isRefusal(e) || (mayHold && !ConsulFailures.isUnreachable(e));
                 return isFinal ? new Outcome.Done() : new Outcome.Later();

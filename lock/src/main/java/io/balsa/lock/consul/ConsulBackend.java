@@ -69,7 +69,15 @@ final class ConsulBackend implements LockBackend {
         keeping = new ConsulThreads("balsa-lock-consul-keep", half);
         cleaning = new ConsulThreads("balsa-lock-consul-clean", half);
         cleaner = new ConsulCleaner(requests, cleaning, timer);
-        holdings = new ConsulHoldings(options.lockDelay(), keys, requests, timer);
+        // Separate threads, so that a burst of other requests costs no lease. They exit when they are idle.
+        ConsulThreads confirming = new ConsulThreads("balsa-lock-consul-confirm", ConsulHoldings.MAX_SINGLE_READS);
+        holdings = new ConsulHoldings(
+                options.lockDelay(),
+                lock -> confirming.ask(
+                        () -> requests.readCertainly(keys.of(lock)).session()),
+                () -> confirming.ask(requests::holders),
+                timer,
+                SystemClock.INSTANCE);
         queue = new ConsulQueue(acquiring, timer, new ConsulWatch(requests, acquiring, timer));
     }
 
@@ -86,7 +94,7 @@ final class ConsulBackend implements LockBackend {
     @Override
     public CompletableFuture<Optional<Holding>> acquire(String lock, Duration ttl, Duration wait) {
         checkTtl(lock, ttl);
-        ConsulAcquisition acquisition = new ConsulAcquisition(lock, keys.of(lock), ttl, requests, cleaner);
+        ConsulAcquisition acquisition = new ConsulAcquisition(lock, keys.of(lock), ttl, requests, cleaner, holdings);
         acquisition.start(wait, options.requestTimeout(), timer, queue::leave);
         if (wait.isZero()) {
             // The acquisition does not wait, so one attempt always completes it.

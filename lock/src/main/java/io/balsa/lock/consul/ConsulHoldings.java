@@ -1,18 +1,21 @@
 package io.balsa.lock.consul;
 
 import io.balsa.backends.consul.ConsulFailures;
-import io.balsa.backends.consul.ConsulThreads;
 import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.SystemClock;
+import io.balsa.raft.port.Clock;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Limits each lease to one lock delay after Consul last confirmed its holder, and gets these confirmations in the background.
@@ -29,29 +32,40 @@ final class ConsulHoldings {
     /** With a shorter limit, each election at Consul would cost all leases. */
     private static final Duration MIN_LOCK_DELAY = Duration.ofSeconds(3);
 
-    private static final int ROUNDS_PER_DELAY = 6;
+    /** A confirmation is at most three rounds old, and is retried in each round. So a lease survives an outage of ten. */
+    private static final int ROUNDS_PER_DELAY = 15;
+
+    private static final int ROUNDS_UNTIL_DUE = 2;
 
     /** More locks than this are confirmed by one read of the whole prefix. */
-    private static final int MAX_SINGLE_READS = 16;
+    static final int MAX_SINGLE_READS = 16;
 
     private final Duration lockDelay;
     private final long roundNanos;
-    private final ConsulKeys keys;
-    private final ConsulRequests requests;
-
-    /** Its own, so that a burst of other requests costs no lease. They exit when they are idle. */
-    private final ConsulThreads threads = new ConsulThreads("balsa-lock-consul-confirm", MAX_SINGLE_READS);
-
+    private final Function<String, CompletableFuture<Optional<String>>> holderOf;
+    private final Supplier<CompletableFuture<Set<String>>> allHolders;
     private final Timer timer;
+    private final Clock clock;
     private final Map<String, Held> bySession = new ConcurrentHashMap<>();
     private final AtomicBoolean hasNextRound = new AtomicBoolean();
+    private final AtomicBoolean isListing = new AtomicBoolean();
 
-    ConsulHoldings(Duration lockDelay, ConsulKeys keys, ConsulRequests requests, Timer timer) {
+    /**
+     * @param holderOf reads the session that holds a lock, consistently
+     * @param allHolders the same for all locks
+     */
+    ConsulHoldings(
+            Duration lockDelay,
+            Function<String, CompletableFuture<Optional<String>>> holderOf,
+            Supplier<CompletableFuture<Set<String>>> allHolders,
+            Timer timer,
+            Clock clock) {
         this.lockDelay = lockDelay;
         this.roundNanos = lockDelay.toNanos() / ROUNDS_PER_DELAY;
-        this.keys = keys;
-        this.requests = requests;
+        this.holderOf = holderOf;
+        this.allHolders = allHolders;
         this.timer = timer;
+        this.clock = clock;
         if (lockDelay.compareTo(MIN_LOCK_DELAY) < 0) {
             LOG.warn(
                     "with a lock delay of {} ms, a lock can have two holders when a Consul agent stops; use at least {} s, or fencing",
@@ -60,9 +74,18 @@ final class ConsulHoldings {
         }
     }
 
+    private boolean isLimited(Holding holding) {
+        return holding.ttl().compareTo(lockDelay) > 0 && lockDelay.compareTo(MIN_LOCK_DELAY) >= 0;
+    }
+
+    /** Whether a grant took so long that its lease could expire before the first confirmation. */
+    boolean isStale(Holding granted) {
+        return isLimited(granted) && clock.nanosSince(granted.sentNanos()) > lockDelay.toNanos() / 2;
+    }
+
     /** Confirms a holding until the result is closed. Calls the listener if that fails. */
     Registration watch(Holding holding, Runnable onLost) {
-        if (holding.ttl().compareTo(lockDelay) <= 0 || lockDelay.compareTo(MIN_LOCK_DELAY) < 0) {
+        if (!isLimited(holding)) {
             return () -> {};
         }
         Held held = new Held(holding, onLost);
@@ -103,10 +126,15 @@ final class ConsulHoldings {
         List<Held> due = bySession.values().stream().filter(Held::isDue).toList();
         if (due.size() <= MAX_SINGLE_READS) {
             due.forEach(Held::read);
-            return;
+        } else if (isListing.compareAndSet(false, true)) {
+            list(due);
         }
-        long sentNanos = SystemClock.INSTANCE.nanoTime();
-        threads.ask(requests::holders).whenComplete((sessions, failure) -> {
+    }
+
+    private void list(List<Held> due) {
+        long sentNanos = clock.nanoTime();
+        allHolders.get().whenComplete((sessions, failure) -> {
+            isListing.set(false);
             if (failure == null) {
                 sessions.forEach(session -> confirm(session, sentNanos));
                 due.stream().filter(held -> !sessions.contains(held.session)).forEach(Held::read);
@@ -118,7 +146,7 @@ final class ConsulHoldings {
     }
 
     private final class Held {
-        private final String key;
+        private final String lock;
         private final String session;
         private final Runnable onLost;
         private final AtomicBoolean isReading = new AtomicBoolean();
@@ -131,18 +159,18 @@ final class ConsulHoldings {
         private Runnable cancelExpiry = () -> {};
 
         Held(Holding holding, Runnable onLost) {
-            this.key = keys.of(holding.key());
+            this.lock = holding.key();
             this.session = holding.id();
             this.onLost = onLost;
             this.confirmed = holding.renewed(lockDelay, holding.sentNanos());
         }
 
         synchronized long remainingNanos() {
-            return isStopped ? 0 : Math.max(0, confirmed.remainingNanos(SystemClock.INSTANCE));
+            return isStopped ? 0 : Math.max(0, confirmed.remainingNanos(clock));
         }
 
         synchronized boolean isDue() {
-            return SystemClock.INSTANCE.nanosSince(confirmed.sentNanos()) > roundNanos;
+            return clock.nanosSince(confirmed.sentNanos()) > ROUNDS_UNTIL_DUE * roundNanos;
         }
 
         synchronized void confirm(long sentNanos) {
@@ -155,11 +183,11 @@ final class ConsulHoldings {
             if (remainingNanos() == 0 || !isReading.compareAndSet(false, true)) {
                 return;
             }
-            long sentNanos = SystemClock.INSTANCE.nanoTime();
-            threads.ask(() -> requests.readCertainly(key).session()).whenComplete((holder, failure) -> {
+            long sentNanos = clock.nanoTime();
+            holderOf.apply(lock).whenComplete((holder, failure) -> {
                 isReading.set(false);
                 if (failure != null) {
-                    LOG.debug("the holder of {} is not confirmed yet: {}", key, failure.getMessage());
+                    LOG.debug("the holder of lock '{}' is not confirmed yet: {}", lock, failure.getMessage());
                 } else if (holder.equals(Optional.of(session))) {
                     confirm(sentNanos);
                 } else {
@@ -172,7 +200,11 @@ final class ConsulHoldings {
             long remainingNanos = remainingNanos();
             if (remainingNanos > 0) {
                 cancelExpiry = timer.schedule(remainingNanos, this::expireWhenDue);
-            } else {
+            } else if (!isStopped) {
+                LOG.warn(
+                        "Consul did not confirm lock '{}' within the lock delay of {} ms; check its agent, or raise the delay",
+                        lock,
+                        lockDelay.toMillis());
                 lose();
             }
         }

@@ -261,6 +261,31 @@ class ConsulBackendTest {
     }
 
     @Test
+    void aGrantThatTakesLongerThanTheLockDelayIsRequestedAgain() throws Exception {
+        locks.close();
+        ConsulLockOptions options = ConsulLockOptions.defaults()
+                .withLockDelay(Duration.ofSeconds(3))
+                .withRequestTimeout(PATIENCE);
+        locks = ConsulLock.connect(consul.address(), options, LockOptions.defaults());
+        CountDownLatch asked = new CountDownLatch(1);
+        CountDownLatch delayPassed = new CountDownLatch(1);
+        consul.on(
+                "read",
+                request -> request.query().contains("consistent") ? ConsulStub.NONE : ConsulStub.Answer.free(1));
+        consul.on("renew", request -> ConsulStub.Answer.free(1));
+        consul.on("lock", request -> {
+            consul.on("lock", next -> ConsulStub.locked(8));
+            asked.countDown();
+            delayPassed.await();
+            return ConsulStub.locked(7);
+        });
+        CompletableFuture<LockLease> slow = locks.acquireAsync("x", TTL, Duration.ZERO);
+        asked.await();
+        locks.acquire("unconfirmed", TTL).onLost(delayPassed::countDown);
+        assertThat(get(slow).token()).isEqualTo(8);
+    }
+
+    @Test
     void aRefusalIsNotWaitedOut() {
         consul.on("create", request -> new ConsulStub.Answer(403, 1, "Permission denied"));
         assertThatThrownBy(() -> locks.acquire("x", TTL, PATIENCE))

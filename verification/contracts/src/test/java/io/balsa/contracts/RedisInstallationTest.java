@@ -8,6 +8,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.backends.redis.RedisDeployment;
+import io.balsa.backends.redis.RedisProcess;
+import io.balsa.backends.redis.RedisServers;
 import io.balsa.discovery.DiscoveryOptions;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.redis.RedisDiscovery;
@@ -18,9 +20,11 @@ import io.balsa.lock.LockOptions;
 import io.balsa.lock.redis.RedisLock;
 import io.balsa.lock.redis.RedisLockOptions;
 import io.balsa.raft.client.NotAppliedException;
+import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.protocol.ProtocolVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -166,6 +171,45 @@ class RedisInstallationTest extends InstallationSuite {
         redis.master.kill();
         redis.master.start();
         assertThat(locks.acquire("b", LONG, WAIT).token()).isGreaterThan(held.token());
+    }
+
+    @ParameterizedTest
+    @EnumSource(ProtocolVersion.class)
+    @Tag("full")
+    void theFirstConnectionSucceedsWithAUriAndUsersThatSufficeForLettuce(ProtocolVersion protocol) {
+        RedisURI uri = redis.uri();
+        uri.setDatabase(3);
+        for (int i = 0; i < redis.sentinels.size(); i++) {
+            RedisProcess sentinel = redis.sentinels.get(i);
+            sentinel.command("ACL SETUSER finder on >other +sentinel|get-master-addr-by-name");
+            sentinel.command("ACL SETUSER default off");
+            uri.getSentinels().set(i, RedisURI.create("redis://finder:other@127.0.0.1:" + sentinel.port() + "/3"));
+        }
+        redis.master.command("ACL SETUSER app -role");
+        RedisClient client = closing(RedisClient.create());
+        client.setOptions(ClientOptions.builder().protocolVersion(protocol).build());
+        RedisCommands<String, String> lettuce = client.connect(uri).sync();
+
+        RedisServers servers = RedisServers.of(client, uri, false, WAIT);
+        closing(servers::close);
+        assertThat(servers.connectToChannels()).succeedsWithin(WAIT);
+        assertThat(servers.moves()).isZero();
+        LockLease lease = closing(RedisLock.on(client, uri, OPTIONS, LockOptions.defaults()))
+                .acquire("a", LONG);
+        assertThat(lettuce.get("balsa:lock:a")).startsWith(lease.id());
+    }
+
+    @Test
+    @Tag("full")
+    void aCancelledAcquisitionIsUndoneAndTokensOutliveTheirCounter() throws IOException {
+        DistributedLock locks = locks();
+        LockLease first = locks.acquire("first", LONG);
+        assertThat(redis.master.ask("DEL balsa:token")).isEqualTo(":1");
+        redis.master.pause(true);
+        locks.acquireAsync("a", LONG, LONG).cancel(false);
+        redis.master.pause(false);
+        await().until(() -> redis.replica.ask("EXISTS balsa:token").equals(":1"));
+        assertThat(locks().acquire("a", LONG, WAIT).token()).isGreaterThan(first.token());
     }
 
     @Test

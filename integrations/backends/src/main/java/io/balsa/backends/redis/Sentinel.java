@@ -27,21 +27,16 @@ import java.util.concurrent.TimeUnit;
 final class Sentinel implements RedisChannels.Listener, AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final List<String> EVENTS = List.of("+try-failover", "+promoted-slave", "+switch-master");
-
-    /** The steps of a failover, in their order. */
-    enum Failover {
-        NONE,
-        /** A replica may stop replicating at any moment, and would then miss what the master still acknowledges. */
-        PROMOTING,
-        PROMOTED
-    }
+    private static final List<String> STATES_BEFORE_PROMOTION =
+            List.of("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion");
 
     /**
      * A sentinel's response.
      *
      * @param epoch grows with each failover; 0 if the sentinel's user may not read it
+     * @param isPromoting whether a replica may stop replicating at any moment, and then miss what the master still acknowledges
      */
-    record View(String host, int port, long epoch, Failover failover) {
+    record View(String host, int port, long epoch, boolean isPromoting) {
         boolean hasMasterOf(View other) {
             return other != null && host.equals(other.host) && port == other.port;
         }
@@ -64,7 +59,7 @@ final class Sentinel implements RedisChannels.Listener, AutoCloseable {
         channels = new RedisChannels(server, loop, timeout, this);
     }
 
-    /** The last response; null before the first. */
+    /** The response to the last request; null if there is none. */
     View view() {
         return view;
     }
@@ -72,10 +67,6 @@ final class Sentinel implements RedisChannels.Listener, AutoCloseable {
     /** Why the last request failed; null if it did not. */
     String failure() {
         return failure;
-    }
-
-    boolean isResponding() {
-        return view != null && failure == null;
     }
 
     /** Polls until the loop is closed. */
@@ -93,7 +84,7 @@ final class Sentinel implements RedisChannels.Listener, AutoCloseable {
                                 this::viewOf))
                 .whenCompleteAsync(
                         (response, failed) -> {
-                            view = failed == null ? response : view;
+                            view = response;
                             failure = failed == null ? null : failed.getMessage();
                             onResult.run();
                         },
@@ -112,15 +103,9 @@ final class Sentinel implements RedisChannels.Listener, AutoCloseable {
         if (address.size() < 2) {
             throw new RedisCommandExecutionException("it monitors no such master; check the name in the URI");
         }
-        Failover failover = Failover.NONE;
-        // The state keeps the old address until all replicas follow the new master.
-        if (!state.isEmpty() && !address.equals(List.of(state.get("ip"), state.get("port")))) {
-            failover = Failover.PROMOTED;
-        } else if (state.getOrDefault("flags", "").contains("failover_in_progress")) {
-            failover = Failover.PROMOTING;
-        }
+        boolean isPromoting = STATES_BEFORE_PROMOTION.contains(state.getOrDefault("failover-state", ""));
         long epoch = Long.parseLong(state.getOrDefault("config-epoch", "0"));
-        return new View(address.get(0), Integer.parseInt(address.get(1)), epoch, failover);
+        return new View(address.get(0), Integer.parseInt(address.get(1)), epoch, isPromoting);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.balsa.backends.redis;
 
 import io.balsa.backends.Loop;
 import io.balsa.backends.LoopThread;
-import io.balsa.backends.redis.Sentinel.Failover;
 import io.balsa.backends.redis.Sentinel.View;
 import io.balsa.raft.logging.Log;
 import io.lettuce.core.RedisClient;
@@ -11,14 +10,12 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The master that sentinels name. While they promote a replica, there is none.
@@ -34,13 +31,16 @@ final class SentinelMaster implements RedisServers {
     private final Loop loop = new LoopThread("balsa-redis-sentinels");
     private final List<Sentinel> sentinels;
 
+    /** Connections wait for this, because a failed subscription would be retried only seconds later. */
+    private final CompletableFuture<Void> firstDecision = new CompletableFuture<>();
+
     // Guarded by this.
     private boolean isStarted;
     private View named;
     /** Null while no server may get requests. */
     private MasterServer master;
 
-    private String whyNoMaster = "its sentinels have not responded yet";
+    private String whyNoMaster;
     private int earlierMoves;
 
     SentinelMaster(RedisClient client, RedisURI configured, Duration requestTimeout) {
@@ -49,44 +49,70 @@ final class SentinelMaster implements RedisServers {
         // The first request may have to wait for a silent sentinel, and still needs time for the master.
         Duration timeout = requestTimeout.dividedBy(2);
         sentinels = configured.getSentinels().stream()
+                // A sentinel rejects SELECT.
+                .map(uri -> RedisURI.builder(uri).withDatabase(0).build())
                 .map(uri -> new Sentinel(
-                        MasterServer.fixed(client, uri), configured.getSentinelMasterId(), loop, timeout, this::decide))
+                        MasterServer.fixed(client, uri),
+                        configured.getSentinelMasterId(),
+                        loop,
+                        timeout,
+                        this::onResult))
                 .toList();
     }
 
-    private synchronized void decide() {
-        List<View> current = sentinels.stream()
-                .filter(Sentinel::isResponding)
-                .map(Sentinel::view)
+    private void onResult() {
+        List<View> views =
+                sentinels.stream().map(Sentinel::view).filter(Objects::nonNull).toList();
+        List<String> failures = sentinels.stream()
+                .map(Sentinel::failure)
+                .filter(Objects::nonNull)
                 .toList();
-        boolean isMajority = 2 * current.size() > sentinels.size();
-        if (!isMajority && sentinels.stream().anyMatch(each -> each.view() == null && each.failure() == null)) {
-            return;
+        boolean isMajority = 2 * views.size() > sentinels.size();
+        if (isMajority || views.size() + failures.size() == sentinels.size()) {
+            decide(views, isMajority, failures);
+            firstDecision.complete(null);
         }
-        // A minority may have missed a failover. A majority may lower the epoch, as after a reinstallation.
-        Stream<View> candidates = isMajority
-                ? current.stream()
-                : sentinels.stream().map(Sentinel::view).filter(Objects::nonNull);
-        Optional<View> newest = candidates.max(Comparator.comparingLong(View::epoch)
-                .thenComparing(View::failover)
-                .thenComparingLong(
-                        view -> current.stream().filter(view::hasMasterOf).count()));
-        if (newest.isEmpty()) {
-            whyNoMaster = "no sentinel names it: "
-                    + sentinels.stream().map(Sentinel::failure).collect(Collectors.joining("; "));
-        } else if (newest.get().failover() == Failover.PROMOTING
-                && current.stream().anyMatch(view -> view.failover() == Failover.PROMOTING)) {
+    }
+
+    private synchronized void decide(List<View> views, boolean isMajority, List<String> failures) {
+        View last = named;
+        named = choose(views, isMajority, last);
+        if (named == null) {
+            whyNoMaster = "no sentinel names it: " + String.join("; ", failures);
+        } else if (named.isPromoting()) {
             whyNoMaster = "its sentinels are promoting a replica";
             switchTo(null);
-        } else if (master == null || !newest.get().hasMasterOf(named)) {
-            named = newest.get();
+        } else if (master == null || !named.hasMasterOf(last)) {
             switchTo(MasterServer.following(client, MasterServer.at(configured, named.host(), named.port()), false));
             LOG.info("the sentinels name {} as {}", master.name(), MasterServer.nameOf(configured));
         }
     }
 
+    /**
+     * The view to act on; null if there is none.
+     *
+     * @param views of the sentinels that respond
+     * @param last the previous choice, or null
+     */
+    static View choose(List<View> views, boolean isMajority, View last) {
+        List<View> candidates = new ArrayList<>(views);
+        // A minority may have missed a failover. A majority may lower the epoch, as after a reinstallation.
+        if (!isMajority && last != null) {
+            candidates.add(new View(last.host(), last.port(), last.epoch(), false));
+        }
+        return candidates.stream()
+                .max(Comparator.comparingLong(View::epoch)
+                        .thenComparing(View::isPromoting)
+                        .thenComparingLong(
+                                view -> views.stream().filter(view::hasMasterOf).count())
+                        .thenComparing(view -> view.hasMasterOf(last)))
+                .orElse(null);
+    }
+
     private void switchTo(MasterServer next) {
-        earlierMoves = moves() + 1;
+        if (master != null) {
+            earlierMoves = moves() + 1;
+        }
         master = next;
     }
 
@@ -100,9 +126,14 @@ final class SentinelMaster implements RedisServers {
             isStarted = true;
             sentinels.forEach(sentinel -> loop.execute(sentinel::poll));
         }
-        return master == null
-                ? CompletableFuture.failedFuture(new RedisException(whyNoMaster))
-                : CompletableFuture.completedFuture(master);
+        return firstDecision.thenApply(decided -> requireMaster());
+    }
+
+    private synchronized MasterServer requireMaster() {
+        if (master == null) {
+            throw new RedisException(whyNoMaster);
+        }
+        return master;
     }
 
     @Override

@@ -52,9 +52,9 @@ final class LockServer implements AutoCloseable {
 
     LockServer(RedisServers server, RedisLockOptions options, Loop loop) {
         RedisSettings settings = new RedisSettings(server, "held locks");
-        this.requests = new RedisRequests(server, loop, options.requestTimeout(), () -> {}, redis -> {
-            settings.checkEviction(redis);
-            settings.checkPersistence(redis);
+        this.requests = new RedisRequests(server, loop, options.requestTimeout(), () -> {}, open -> {
+            settings.checkEviction(open);
+            settings.checkPersistence(open);
         });
         this.keys = new RedisKeys(options.keyPrefix());
         this.loop = loop;

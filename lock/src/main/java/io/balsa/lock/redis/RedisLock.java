@@ -30,9 +30,9 @@ import java.util.Set;
  *
  * <p>Not guaranteed:
  * <ul>
- *   <li>Locks may be lost in an unplanned failover, and in any failover by sentinels.
- *       Replicas follow asynchronously, so the new master may not know a lock. Then
- *       two processes hold it until the first lease ends. Send the token to the protected resource.
+ *   <li>Locks may be lost in an unplanned failover, and in any failover by sentinels. Replicas follow asynchronously, so the
+ *       new master may not know a lock. Then two processes hold it until the first lease ends. Send the token to the protected
+ *       resource.
  *   <li>Locks may be lost in a restart, unless the server runs with {@code appendonly yes} and {@code appendfsync always}. With
  *       weaker settings, the latest locks, or all, are free too early.
  *   <li>After such a loss, tokens keep growing only if the servers' wall clocks are right: a token is never less than the time in

@@ -79,7 +79,7 @@ public final class RedisRequests implements AutoCloseable {
      * @param onBreak called when a connection breaks
      */
     public RedisRequests(RedisServers servers, Loop loop, Duration timeout, Runnable onBreak) {
-        this(servers, loop, timeout, onBreak, commands -> {});
+        this(servers, loop, timeout, onBreak, open -> {});
     }
 
     /** @param onConnect sends the first requests of each connection, without blocking */
@@ -88,11 +88,11 @@ public final class RedisRequests implements AutoCloseable {
             Loop loop,
             Duration timeout,
             Runnable onBreak,
-            Consumer<RedisClusterAsyncCommands<String, String>> onConnect) {
+            Consumer<StatefulConnection<String, String>> onConnect) {
         this(
                 servers,
                 () -> servers.connect().thenApply(open -> {
-                    onConnect.accept(commandsOf(open));
+                    onConnect.accept(open);
                     return open;
                 }),
                 loop,
@@ -286,7 +286,7 @@ public final class RedisRequests implements AutoCloseable {
         }
     }
 
-    private static RedisClusterAsyncCommands<String, String> commandsOf(StatefulConnection<String, String> open) {
+    static RedisClusterAsyncCommands<String, String> commandsOf(StatefulConnection<String, String> open) {
         return open instanceof StatefulRedisClusterConnection<String, String> cluster
                 ? cluster.async()
                 : ((StatefulRedisConnection<String, String>) open).async();

@@ -6,15 +6,18 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.backends.ManualLoop;
 import io.balsa.backends.TestServers;
 import io.balsa.testrules.TestTimeouts;
+import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +101,21 @@ class RedisRequestsTest {
             loop.advanceMillis(TIMEOUT.toMillis());
             assertFailure(answer, false, "redis at 127.0.0.1:" + port + " was not reached: ", "refused");
             requests.close();
+        }
+    }
+
+    @Test
+    void doesNotResendASettingsCheckThatMayHaveBrokenTheConnection() {
+        try (StatefulRedisConnection<String, String> open = client.connect()) {
+            long id = open.sync().clientId();
+            // The check waits behind this command until the connection is killed.
+            Future<?> blocking = open.async().blpop(0, "never");
+            new RedisSettings(MasterServer.fixed(client, server.uri()), "data").checkPersistence(open);
+            await().until(() -> redis.clientList().contains("cmd=blpop"));
+            blocking.cancel(true);
+            redis.clientKill(KillArgs.Builder.id(id));
+            await().ignoreExceptions().until(() -> open.sync().clientId() != id);
+            assertThat(redis.info("commandstats")).doesNotContain("config|get", "cmdstat_info");
         }
     }
 

@@ -34,7 +34,7 @@ final class Registrations {
         }
     }
 
-    /** An instance that is registered or has a request in progress. Guarded by the registrations. */
+    /** An instance that is or may be registered, or has a request in progress. Guarded by the registrations. */
     private static final class Kept {
         private final Key key;
         private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
@@ -93,14 +93,22 @@ final class Registrations {
     }
 
     CompletableFuture<Boolean> deregister(String service, String id) {
-        return inTurn(new Key(service, id), kept -> {
+        Key key = new Key(service, id);
+        // If that registration fails, the listed instance may be another process's.
+        ServiceInstance requested = requested(key);
+        return inTurn(key, kept -> {
             ServiceInstance own;
             synchronized (this) {
-                own = kept.instance;
+                own = kept.instance == null ? requested : kept.instance;
                 kept.instance = null;
+                kept.isDoubtful = false;
             }
             return own == null ? backend.deregister(service, id) : backend.release(own);
         });
+    }
+
+    private synchronized ServiceInstance requested(Key key) {
+        return all.containsKey(key) ? all.get(key).requested : null;
     }
 
     /** Refuses further registrations, and removes all instances that this process registered. */
@@ -109,7 +117,7 @@ final class Registrations {
         synchronized (this) {
             isClosed = true;
             registered = all.values().stream()
-                    .filter(kept -> kept.requested != null)
+                    .filter(kept -> kept.instance != null || (kept.requested != null && kept.requests > 0))
                     .map(kept -> kept.key)
                     .toList();
         }
@@ -226,7 +234,7 @@ final class Registrations {
 
     private synchronized void ended(Kept kept) {
         kept.requests--;
-        if (kept.requests == 0 && kept.instance == null) {
+        if (kept.requests == 0 && kept.instance == null && !kept.isDoubtful) {
             all.remove(kept.key, kept);
         }
     }

@@ -200,6 +200,16 @@ public final class FakeRegistry implements RegistryBackend {
         });
     }
 
+    /** Keeps an instance with another address, as that of another process. */
+    @Override
+    public CompletableFuture<Boolean> release(ServiceInstance own) {
+        return instances().stream()
+                        .anyMatch(each ->
+                                each.id().equals(own.id()) && !each.address().equals(own.address()))
+                ? CompletableFuture.completedFuture(false)
+                : deregister(own.name(), own.id());
+    }
+
     @Override
     public CompletableFuture<InstanceList> list(ServiceSelection selection, ReadConsistency consistency) {
         return answer("list", this::list);

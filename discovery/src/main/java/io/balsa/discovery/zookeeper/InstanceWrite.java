@@ -7,8 +7,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 
@@ -82,9 +82,14 @@ final class InstanceWrite {
     private CompletableFuture<Void> takeOver(ZooKeeper session, int version) {
         Op delete = Op.delete(path, version);
         Op create = Op.create(path, data, acl, CreateMode.EPHEMERAL);
-        boolean isWritable = acl.stream().anyMatch(entry -> (entry.getPerms() & ZooDefs.Perms.WRITE) != 0);
-        return version == 0 && isWritable
-                ? Requests.transact(session, path, delete, create, Op.setData(path, data, 0))
-                : Requests.transact(session, path, delete, create);
+        Supplier<CompletableFuture<Void>> withVersionZero = () -> Requests.transact(session, path, delete, create);
+        if (version != 0) {
+            return withVersionZero.get();
+        }
+        return Requests.transact(session, path, delete, create, Op.setData(path, data, 0))
+                // The client may be allowed to create and delete nodes, but not to write them.
+                .exceptionallyCompose(failure -> Failures.code(failure) == Code.NOAUTH
+                        ? unlessStopped(withVersionZero)
+                        : CompletableFuture.failedFuture(failure));
     }
 }

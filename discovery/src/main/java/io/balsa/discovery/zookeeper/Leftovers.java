@@ -2,6 +2,7 @@ package io.balsa.discovery.zookeeper;
 
 import io.balsa.backends.Repeated;
 import io.balsa.backends.zookeeper.Ensemble;
+import io.balsa.backends.zookeeper.Failures;
 import io.balsa.backends.zookeeper.Requests;
 import io.balsa.raft.client.Timer;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
@@ -19,6 +21,8 @@ import org.apache.zookeeper.data.Stat;
 // Failures are handled where a request completes.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Leftovers {
+    private static final int ANY_VERSION = -1;
+
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final Ensemble ensemble;
@@ -45,22 +49,31 @@ final class Leftovers {
         repeated.send(
                 deletion,
                 () -> ensemble.connected()
-                        .map(session -> deleteOwn(session, path, deletion).thenAccept(deleted -> {}))
+                        .map(session -> deleteOwn(session, path, null, deletion).thenAccept(deleted -> {}))
                         .orElseGet(() -> CompletableFuture.failedFuture(ensemble.unreachable())),
                 failure -> ensemble.isOpen());
     }
 
     /**
-     * Makes one attempt to delete a node, if it belongs to this session.
+     * Makes one attempt to delete a node, if it belongs to this process.
      *
+     * @param registeredIn the session that registered it, which the servers may keep longer than the client; null if unknown
      * @param deletion nothing is deleted once this is done
      * @return whether this attempt deleted the node
      */
-    CompletableFuture<Boolean> deleteOwn(ZooKeeper session, String path, CompletableFuture<Void> deletion) {
+    CompletableFuture<Boolean> deleteOwn(
+            ZooKeeper session, String path, Long registeredIn, CompletableFuture<Void> deletion) {
         // The server may not have applied a takeover yet, or a creation whose response was lost.
         return Requests.confirm(session, path)
                 .thenCompose(done -> Requests.exists(session, path, null))
-                .thenCompose(stat -> delete(session, path, stat, deletion));
+                .thenApply(stat -> stat.filter(node -> node.getEphemeralOwner() == session.getSessionId()
+                                || (registeredIn != null && node.getEphemeralOwner() == registeredIn))
+                        .map(Stat::getVersion))
+                // A client that may not read the node can't check its owner.
+                .exceptionallyCompose(failure -> Failures.code(failure) == Code.NOAUTH && registeredIn != null
+                        ? CompletableFuture.completedFuture(Optional.of(ANY_VERSION))
+                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(version -> delete(session, path, version, deletion));
     }
 
     /** Cancels a deletion, because the node is wanted again or another request will delete it. Returns whether there was one. */
@@ -71,12 +84,9 @@ final class Leftovers {
 
     /** Synchronized, so that the deletion is sent before the requests of a new registration. */
     private synchronized CompletableFuture<Boolean> delete(
-            ZooKeeper session, String path, Optional<Stat> stat, CompletableFuture<Void> deletion) {
-        // A node of an earlier session ends with that session, and another process may have registered the instance
-        // meanwhile.
-        boolean isOwn = stat.isPresent() && stat.get().getEphemeralOwner() == session.getSessionId();
-        return isOwn && !deletion.isDone()
-                ? Requests.ifThere(Requests.delete(session, path, stat.get().getVersion()))
+            ZooKeeper session, String path, Optional<Integer> version, CompletableFuture<Void> deletion) {
+        return version.isPresent() && !deletion.isDone()
+                ? Requests.ifThere(Requests.delete(session, path, version.get()))
                         .thenApply(done -> true)
                 : CompletableFuture.completedFuture(false);
     }

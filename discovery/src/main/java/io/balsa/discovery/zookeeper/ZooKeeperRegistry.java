@@ -172,12 +172,12 @@ final class ZooKeeperRegistry extends DescribedRegistry {
     @Override
     public CompletableFuture<Boolean> release(ServiceInstance instance) {
         String path = paths.instance(instance.name(), instance.id());
-        registered.remove(path);
+        Long registeredIn = registered.remove(path);
         CompletableFuture<Void> deletion = new CompletableFuture<>();
         AtomicInteger attempts = new AtomicInteger();
         return ensemble.change(what("deregister", instance.name(), instance.id()), session -> {
                     attempts.incrementAndGet();
-                    return leftovers.deleteOwn(session, path, deletion);
+                    return leftovers.deleteOwn(session, path, registeredIn, deletion);
                 })
                 .whenComplete((deleted, failure) -> {
                     deletion.complete(null);

@@ -54,8 +54,9 @@ abstract class InstallationSuite {
     }
 
     static void awaitCached(ServiceDiscovery client, ServiceInstance... expected) {
-        await().untilAsserted(() ->
-                assertThat(client.discover(INSTANCE.name()).instances()).containsExactly(expected));
+        await().atMost(WAIT)
+                .untilAsserted(() ->
+                        assertThat(client.discover(INSTANCE.name()).instances()).containsExactly(expected));
     }
 
     @Test

@@ -17,9 +17,12 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.ServiceInstance;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,10 +40,17 @@ class ZooKeeperInstallationTest extends InstallationSuite {
 
     @Override
     ServiceDiscovery discovery() {
-        return closing(ZooKeeperDiscovery.on(
-                closing(Installations.curator(ensemble.address(), "app")),
-                ZooKeeperDiscoveryOptions.defaults().withBasePath("/services"),
-                DiscoveryOptions.defaults()));
+        return discovery(app(), ZooDefs.Ids.OPEN_ACL_UNSAFE);
+    }
+
+    private CuratorFramework app() {
+        return closing(Installations.curator(ensemble.address(), "app"));
+    }
+
+    private ServiceDiscovery discovery(CuratorFramework client, List<ACL> acl) {
+        ZooKeeperDiscoveryOptions options =
+                ZooKeeperDiscoveryOptions.defaults().withBasePath("/services").withAcl(acl);
+        return closing(ZooKeeperDiscovery.on(client, options, DiscoveryOptions.defaults()));
     }
 
     private void deny(String path) throws Exception {
@@ -49,6 +59,34 @@ class ZooKeeperInstallationTest extends InstallationSuite {
 
     private void allow(String path) throws Exception {
         admin.setACL().withACL(ZooDefs.Ids.OPEN_ACL_UNSAFE).forPath(path);
+    }
+
+    @Test
+    void aTakeoverNeedsNoPermissionToWriteAndARemovalNoneToRead() throws Exception {
+        List<ACL> acl = List.of(
+                new ACL(ZooDefs.Perms.ALL & ~ZooDefs.Perms.WRITE, ZooDefs.Ids.ANYONE_ID_UNSAFE),
+                new ACL(ZooDefs.Perms.ALL, new Id("digest", "operator:hash")));
+        ServiceDiscovery successor = discovery(app(), acl);
+        try (ServiceDiscovery predecessor = discovery(app(), acl)) {
+            predecessor.register(INSTANCE);
+            successor.register(INSTANCE.withVersion("2"));
+        }
+        assertThat(listed(successor)).containsExactly(INSTANCE.withVersion("2"));
+
+        deny("/services/orders/o1");
+        assertThat(successor.deregister(INSTANCE.name(), INSTANCE.id())).isTrue();
+        assertThat(listed(successor)).isEmpty();
+    }
+
+    @Test
+    void anInstanceIsRemovedFromASessionThatOnlyTheClientConsidersExpired() throws Exception {
+        CuratorFramework curator = app();
+        ServiceDiscovery client = discovery(curator, ZooDefs.Ids.OPEN_ACL_UNSAFE);
+        client.register(INSTANCE);
+        // As Curator does after an outage of one session timeout.
+        curator.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
+        client.deregister(INSTANCE.name(), INSTANCE.id());
+        assertThat(listed(client)).isEmpty();
     }
 
     @Test

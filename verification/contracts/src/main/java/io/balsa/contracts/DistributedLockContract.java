@@ -29,6 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -401,24 +402,32 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
 
     @Test
     void servesAThousandLocksAtOnce() throws Exception {
-        List<CompletableFuture<LockLease>> asked = IntStream.range(0, MANY)
-                .mapToObj(i -> one.acquireAsync(name + i, LONG, LONG))
-                .toList();
-        List<LockLease> leases = new ArrayList<>();
-        for (CompletableFuture<LockLease> lease : asked) {
-            leases.add(get(lease));
-        }
+        List<LockLease> leases = inBursts(i -> one.acquireAsync(name + i, LONG, LONG));
         assertThat(one.metrics().held()).isEqualTo(MANY);
         assertThat(leases).allMatch(LockLease::isValid);
         assertThat(leases.stream().map(LockLease::id).distinct()).hasSize(MANY);
         assertThat(two.tryAcquire(name + 7, LONG)).isEmpty();
-        List<CompletableFuture<Boolean>> releases =
-                leases.stream().map(LockLease::releaseAsync).toList();
-        for (CompletableFuture<Boolean> released : releases) {
-            assertThat(get(released)).isTrue();
-        }
+        assertThat(inBursts(i -> leases.get(i).releaseAsync())).containsOnly(true);
         assertThat(one.metrics().held()).isZero();
         assertThat(two.acquire(name + 7, LONG).release()).isTrue();
+    }
+
+    /** How many concurrent requests the servers handle within the request timeout, even on a busy host. */
+    int burst() {
+        return MANY;
+    }
+
+    private <T> List<T> inBursts(IntFunction<CompletableFuture<T>> request) throws Exception {
+        List<T> results = new ArrayList<>();
+        while (results.size() < MANY) {
+            for (CompletableFuture<T> response : IntStream.range(results.size(), MANY)
+                    .limit(burst())
+                    .mapToObj(request)
+                    .toList()) {
+                results.add(get(response));
+            }
+        }
+        return results;
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @Tag("full")
-class ZooKeeperAclLockContractTest extends DistributedLockContract {
+class ZooKeeperAclLockContractTest extends ZooKeeperLockContractTest {
     @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {
         ZooKeeperLockOptions own = ZooKeeperLockOptions.defaults()

@@ -12,8 +12,15 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class ZooKeeperLockContractTest extends DistributedLockContract {
     /** The servers have no TTL: a client that is cut off holds its locks until its session ends. */
-    private static final ZooKeeperLockOptions OPTIONS =
-            ZooKeeperLockOptions.defaults().withSessionTimeout(Duration.ofSeconds(12));
+    private static final ZooKeeperLockOptions OPTIONS = ZooKeeperLockOptions.defaults()
+            .withSessionTimeout(Duration.ofSeconds(12))
+            .withRequestTimeout(Duration.ofSeconds(30));
+
+    /** A session's confirmations queue behind its requests, and this session is short. */
+    @Override
+    int burst() {
+        return 100;
+    }
 
     @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {

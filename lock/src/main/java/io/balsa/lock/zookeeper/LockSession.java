@@ -68,7 +68,6 @@ final class LockSession {
         if (members.isEmpty()) {
             life.wake();
             confirmLater();
-            watchEnd();
         }
         members.add(member);
         return true;
@@ -144,14 +143,12 @@ final class LockSession {
 
     private void watchEnd() {
         cancelEnd.run();
-        if (life.isKnown()) {
-            cancelEnd = timer.schedule(Math.min(life.remainingNanos(clock), LOOK_NANOS), this::endUnlessConfirmed);
-        }
+        cancelEnd = timer.schedule(Math.min(life.remainingNanos(clock), LOOK_NANOS), this::endUnlessConfirmed);
     }
 
     private void endUnlessConfirmed() {
         synchronized (this) {
-            if (over || members.isEmpty()) {
+            if (over || members.isEmpty() || !life.isKnown()) {
                 return;
             }
             if (life.remainingNanos(clock) > 0) {

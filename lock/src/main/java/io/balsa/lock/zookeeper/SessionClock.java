@@ -44,6 +44,8 @@ final class SessionClock {
     /** Notes that regular requests start now. Before, only the client's own heartbeats reached the servers. */
     void wake() {
         resting = true;
+        // The heartbeats have kept the session alive beyond its last confirmation.
+        known = false;
     }
 
     /**
@@ -88,7 +90,7 @@ final class SessionClock {
         }
     }
 
-    /** Whether any request was answered yet. */
+    /** Whether any request was answered since {@link #wake}. */
     boolean isKnown() {
         return known;
     }

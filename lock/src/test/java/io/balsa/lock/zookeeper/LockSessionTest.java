@@ -115,6 +115,25 @@ class LockSessionTest {
     }
 
     @Test
+    void waitsForTheFirstResponseAfterAnIdlePeriod() {
+        LockSession.Member member = told::add;
+        session.join(member);
+        session.answered(time.nanoTime());
+        session.leave(member);
+        time.advanceMillis(TIMEOUT * 10);
+
+        session.join(member);
+        time.advanceMillis(50);
+        assertThat(told).isEmpty();
+        assertThat(session.remaining()).isZero();
+        session.answered(time.nanoTime());
+        assertThat(session.remaining()).isPositive();
+        requests.silence(true);
+        time.advanceMillis(TIMEOUT);
+        assertThat(told).hasSize(1);
+    }
+
+    @Test
     void asksNothingWhileNothingStandsOnIt() {
         LockSession.Member member = told::add;
         session.join(member);

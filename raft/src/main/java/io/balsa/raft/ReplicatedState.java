@@ -67,8 +67,9 @@ public interface ReplicatedState {
      * command, when the deadline of {@link #nextDeadlineMillis} is due, and when the leader or the members change. Like {@link #apply}, it may
      * change the state, and the same rules hold.
      *
-     * <p>Before {@link #readState}, the empty object gets the index and time of the snapshot, so it can keep them for reads. If that call throws, or
-     * changes what {@link #writeState} writes, the member restores into another object without it. Such a state must write both values itself.
+     * <p>After {@link #readState}, the new object gets the index and time of the snapshot, so it can keep them for reads. If that call throws, or
+     * changes what {@link #writeState} writes, the member restores into another object without it. Such a state must write both values itself,
+     * and so must a {@link CopyOnWriteState}, which never gets that call.
      *
      * @param index the index in the log. It is larger at each call, so it can serve as a fencing token
      * @param timeMillis the group's own time in milliseconds, the same on every member. It begins near 0 with the

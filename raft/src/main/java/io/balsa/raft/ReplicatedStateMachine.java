@@ -5,13 +5,17 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StateMachine;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
@@ -139,7 +143,7 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
     @Override
     public void restore(InputStream input) throws IOException {
         WatchedInput watched = new WatchedInput(input);
-        DataInputStream data = new DataInputStream(new BufferedInputStream(watched, 1 << 16));
+        DataInputStream data = buffered(watched);
         int format = data.readInt();
         NewerDataException.check("the state in the snapshot", format, FORMAT);
         if (format != FORMAT) {
@@ -148,9 +152,24 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         index = data.readLong();
         timeMillis = data.readLong();
         beginAnew();
-        if (!tryAdvanceEmptyState()) {
-            beginAnew();
+        if (!mayKeepTime()) {
+            readState(data, watched);
+            return;
         }
+        HeldBytes bytes = new HeldBytes();
+        data.transferTo(bytes);
+        readState(buffered(bytes.open()), watched);
+        if (!tryAdvanceAgain()) {
+            beginAnew();
+            readState(buffered(bytes.open()), watched);
+        }
+    }
+
+    private static DataInputStream buffered(InputStream input) {
+        return new DataInputStream(new BufferedInputStream(input, 1 << 16));
+    }
+
+    private void readState(DataInputStream data, WatchedInput watched) throws IOException {
         try {
             state.readState(data);
             refuseRest(data);
@@ -168,30 +187,40 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         }
     }
 
-    /**
-     * Gives the index and time of a snapshot to the state that is about to read it. Only this member makes that call, so it must not change
-     * replicated data. An empty state has nothing to expire, and is cheap to compare: if it writes the same bytes as before, it is still empty.
-     *
-     * @return false if the state must be discarded
-     */
-    private boolean tryAdvanceEmptyState() {
+    /** Whether the state overrides {@code advance}, and the heap holds its snapshots anyway. */
+    private boolean mayKeepTime() {
         try {
-            if (state.getClass().getMethod("advance", long.class, long.class).getDeclaringClass()
-                    == ReplicatedState.class) {
-                return true;
-            }
-            byte[] before = stateBytes();
-            state.advance(index, timeMillis);
-            return Arrays.equals(before, stateBytes());
-        } catch (NoSuchMethodException | IOException | RuntimeException | AssertionError needsItsData) {
+            Method advance = state.getClass().getMethod("advance", long.class, long.class);
+            return advance.getDeclaringClass() != ReplicatedState.class && !(state instanceof CopyOnWriteState);
+        } catch (NoSuchMethodException | LinkageError noReflection) {
             return false;
         }
     }
 
-    private byte[] stateBytes() throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        state.writeState(new DataOutputStream(bytes));
-        return bytes.toByteArray();
+    /**
+     * Gives a restored state the index and time of its snapshot. Only this member makes that call, so it must not change what the state writes.
+     * It can't precede {@code readState}: what it derives from an empty state, such as the next expiry, would be wrong for the restored one.
+     *
+     * @return false if the state must be discarded
+     */
+    private boolean tryAdvanceAgain() {
+        try {
+            byte[] before = digest();
+            state.advance(index, timeMillis);
+            return Arrays.equals(before, digest());
+        } catch (IOException | NoSuchAlgorithmException | RuntimeException | Error failure) {
+            // The snapshot may still be readable, and a failure here would recur at each start.
+            return false;
+        }
+    }
+
+    private byte[] digest() throws IOException, NoSuchAlgorithmException {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        try (DataOutputStream output = new DataOutputStream(
+                new BufferedOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest)))) {
+            state.writeState(output);
+        }
+        return digest.digest();
     }
 
     /** Fails if bytes are left. A state that leaves out a part would differ from the other members from then on. */

@@ -87,6 +87,7 @@ class ReplicatedStateMachineTest {
         private final BiConsumer<List<Long>, Long> onAdvance;
         private final List<Long> times = new ArrayList<>();
         private List<Long> kept = List.of(0L, 0L);
+        private List<Long> derived;
 
         Times(BiConsumer<List<Long>, Long> onAdvance) {
             this.onAdvance = onAdvance;
@@ -95,6 +96,7 @@ class ReplicatedStateMachineTest {
         @Override
         public void advance(long index, long timeMillis) {
             kept = List.of(index, timeMillis);
+            derived = derived == null ? List.copyOf(times) : derived;
             onAdvance.accept(times, timeMillis);
         }
 
@@ -143,7 +145,11 @@ class ReplicatedStateMachineTest {
     void aRestoreExpiresNothingThatOtherMembersStillHave() throws IOException {
         Times state = restored((times, now) -> times.removeIf(time -> time <= now));
         assertThat(state.times).containsExactly(50L);
-        assertThat(state.kept).containsExactly(2L, 50L);
+    }
+
+    @Test
+    void whatAStateDerivesAtItsFirstAdvanceCoversTheRestoredData() throws IOException {
+        assertThat(restored((times, now) -> {}).derived).containsExactly(0L, 50L);
     }
 
     @Test
@@ -152,10 +158,10 @@ class ReplicatedStateMachineTest {
     }
 
     @Test
-    void aStateThatCantAdvanceWithoutItsDataIsRestored() throws IOException {
+    void aStateThatFailsOnARepeatedAdvanceIsRestored() throws IOException {
         Times state = restored((times, now) -> {
-            if (now > 0 && times.isEmpty()) {
-                throw new IllegalStateException("the first command is missing");
+            if (times.remove(now)) {
+                throw new AssertionError("the same entry again");
             }
         });
         assertThat(state.times).containsExactly(0L, 50L);

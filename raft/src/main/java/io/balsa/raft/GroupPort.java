@@ -55,7 +55,7 @@ record GroupPort(
         Tls tls = description.acceptsClientCertificates ? ofNode.admittingClients() : ofNode;
         HeapBounds heap = HeapBounds.ofThisProcess();
         ClientCapacity capacity =
-                new ClientCapacity(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);
+                ClientCapacity.ofGroups(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);
         ServiceLimits limits =
                 heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(OptionalInt.empty()));
         return new GroupPort(

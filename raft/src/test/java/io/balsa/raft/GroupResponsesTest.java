@@ -134,9 +134,9 @@ class GroupResponsesTest extends GroupFixture {
         }
     }
 
-    private static void proposeBurst(Function<byte[], CompletableFuture<byte[]>> propose) throws Exception {
+    private static void proposeBurst(Function<byte[], CompletableFuture<byte[]>> propose) {
         // Small results say nothing about the next ones.
-        get(propose.apply(new byte[] {0}));
+        Stream.generate(() -> propose.apply(new byte[] {0})).limit(100).toList().forEach(CompletableFuture::join);
         List<CompletableFuture<Integer>> sizes = Stream.generate(
                         () -> propose.apply(new byte[] {1}).thenApply(result -> result.length))
                 .limit(40)

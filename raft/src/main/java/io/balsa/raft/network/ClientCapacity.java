@@ -20,6 +20,9 @@ public final class ClientCapacity {
     /** The objects of a request in flight beside its content, with those of a small response. */
     static final int REQUEST_BYTES = 512;
 
+    /** In shares for responses: a quarter of the heap, and at most half of the direct memory. */
+    private static final int BURST_SHARES = 4;
+
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final Log LOG = Log.of(ClientCapacity.class);
 
@@ -34,13 +37,26 @@ public final class ClientCapacity {
 
     /** @param tls of the ports, which decides what a connection costs */
     public ClientCapacity(MemoryBudget memory, Tls tls) {
-        this.requests = new TieredShare(memory.share(MemoryBudget.Use.REQUESTS));
-        this.responses = new TieredShare(memory.share(MemoryBudget.Use.RESPONSES));
+        this(memory, tls, 0);
+    }
+
+    private ClientCapacity(MemoryBudget memory, Tls tls, long burstBytes) {
+        this.requests = new TieredShare(memory.share(MemoryBudget.Use.REQUESTS), 0);
+        this.responses = new TieredShare(memory.share(MemoryBudget.Use.RESPONSES), burstBytes);
         this.turns = new AnswerTurns(responses);
         // As G1 chooses it: 1/2048 of the heap, rounded up to a power of two, from 1 to 32 MiB.
         this.regionBytes = Math.min(32 << 20, Long.highestOneBit(Math.max(1 << 20, memory.heapBytes() / 2048) * 2 - 1));
         this.connectionMemory = memory.share(MemoryBudget.Use.CONNECTIONS);
         this.connectionBytes = tls.context().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+    }
+
+    /**
+     * For the port of an application's groups. Their states do not bound the results in flight, and a dropped result may be lost. So a burst of
+     * results may borrow about as much as the shares that only the coordination service uses.
+     */
+    public static ClientCapacity ofGroups(MemoryBudget memory, Tls tls) {
+        long shareBytes = memory.share(MemoryBudget.Use.RESPONSES).limitBytes();
+        return new ClientCapacity(memory, tls, BURST_SHARES * shareBytes);
     }
 
     /** For a port that has the heap of this process to itself. */

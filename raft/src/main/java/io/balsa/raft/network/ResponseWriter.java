@@ -108,7 +108,9 @@ final class ResponseWriter {
         boolean hasWaited = sentSinceCheck < unsentAtCheck;
         slowChecks = hasWaited && sentSinceCheck < FAST_BYTES ? SLOW_CHECKS : Math.max(0, slowChecks - 1);
         window.setSlow(slowChecks > 0);
-        checksWithoutProgress = sentSinceCheck == 0 && hasUnsent() ? checksWithoutProgress + 1 : 0;
+        // Beyond its limit, a client must not keep scarce memory by reading a trickle.
+        long minSentBytes = unsentBytes > maxUnsentBytes && responses.isScarce() ? FAST_BYTES : 1;
+        checksWithoutProgress = sentSinceCheck < minSentBytes && hasUnsent() ? checksWithoutProgress + 1 : 0;
         unsentAtCheck = unsentBytes;
         sentSinceCheck = 0;
         if (checksWithoutProgress < ClientConnection.STALLED_CHECKS) {

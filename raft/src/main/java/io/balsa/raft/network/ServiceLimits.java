@@ -6,7 +6,8 @@ package io.balsa.raft.network;
  * @param maxFrameBytes the largest request, and the largest response
  * @param maxConnections the number of clients at all ports that share a {@link ClientCapacity}; see {@link ClientPurpose} for the reserves beyond it
  * @param maxRequestsPerConnection the number of unanswered requests of one client, for each {@link RequestKind}. Waiting reads count too
- * @param maxUnsentBytes a client that has stopped reading is disconnected when more than this many bytes of its responses wait
+ * @param maxUnsentBytes a client is disconnected when more than this many bytes of its responses wait, and it has stopped reading, or reads slowly
+ *     while memory is scarce
  * @param handshakeTimeoutMillis a client must send its handshake within this time
  * @param idleTimeoutMillis a client that sends no complete frame for this time is disconnected
  * @param closeTimeoutMillis how long {@link NettyServiceServer#close} waits for unanswered requests

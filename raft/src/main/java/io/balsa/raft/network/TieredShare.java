@@ -35,12 +35,15 @@ final class TieredShare {
 
     private final MemoryShare share;
     private final long limitBytes;
+    private final long burstBytes;
     private final ClientResponse.Busy exhausted;
     private final AtomicLong charged = new AtomicLong();
     private volatile long rejectedNanos = System.nanoTime() - SCARCE_NANOS;
 
-    TieredShare(MemoryShare share) {
+    /** @param burstBytes by how much {@link Tier#RESULT} and the tiers above it may exceed their levels */
+    TieredShare(MemoryShare share, long burstBytes) {
         this.share = share;
+        this.burstBytes = burstBytes;
         this.limitBytes = share.limitBytes();
         this.exhausted = new ClientResponse.Busy(share.exhausted());
     }
@@ -51,7 +54,8 @@ final class TieredShare {
         if (own > limitBytes / PARTS) {
             // The HTTP port uses the same share, and must not be able to block these ports.
             long others = Math.min(share.usedBytes() - own, limitBytes / 2);
-            if (own + others + bytes > limitBytes / PARTS * tier.parts) {
+            long level = limitBytes / PARTS * tier.parts + (tier.parts >= Tier.RESULT.parts ? burstBytes : 0);
+            if (own + others + bytes > level) {
                 rejectedNanos = System.nanoTime();
                 return false;
             }
@@ -77,7 +81,7 @@ final class TieredShare {
     }
 
     boolean isOverdrawn() {
-        return charged.get() > limitBytes;
+        return charged.get() > limitBytes + burstBytes;
     }
 
     /** The response to a request that does not fit. */

@@ -3,11 +3,19 @@ package io.balsa.raft.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.network.TieredShare.Tier;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemoryBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class ClientCapacityTest {
@@ -43,6 +51,44 @@ class ClientCapacityTest {
         assertThat(capacity.requests().tryCharge(Tier.LARGE, 4 * MIB)).isTrue();
         assertThat(capacity.requests().tryCharge(Tier.LARGE, MIB)).isFalse();
         assertThat(capacity.requests().tryCharge(Tier.SMALL, 1_000)).isTrue();
+    }
+
+    @Test
+    void aBurstOfAGroupsResultsIsBoundedAndLeavesCapacityForSmallResponses() {
+        TieredShare responses = ClientCapacity.ofGroups(memory, Tls.NONE).responses();
+        responses.charge(77 * MIB);
+        assertThat(responses.tryCharge(Tier.LARGE, MIB)).isFalse();
+        assertThat(responses.tryCharge(Tier.RESULT, MIB)).isTrue();
+        assertThat(responses.tryCharge(Tier.RESULT, MIB)).isFalse();
+        assertThat(responses.tryCharge(Tier.SMALL, 1_000)).isTrue();
+        assertThat(responses.isOverdrawn()).isFalse();
+    }
+
+    @Test
+    void aClientThatReadsATrickleLosesScarceMemoryBeyondItsLimit() {
+        Queue<ChannelPromise> unsent = new ArrayDeque<>();
+        EmbeddedChannel channel = new EmbeddedChannel(
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void write(ChannelHandlerContext context, Object chunk, ChannelPromise sent) {
+                        ReferenceCountUtil.release(chunk);
+                        unsent.add(sent);
+                    }
+                },
+                new ChannelOutboundHandlerAdapter());
+        ResponseWriter writer = new ResponseWriter(
+                channel.pipeline().lastContext(), capacity.responses(), new AnswerWindow(capacity), MIB, () -> {});
+        FrameBatch batch = FrameBatch.ofThread();
+        batch.add(ClientCodec.toFrame(1, new ClientResponse.Applied(1, new byte[4 * MIB])));
+        assertThat(writer.write(batch, batch.size())).isEmpty();
+
+        for (boolean isScarce : new boolean[] {false, true}) {
+            capacity.responses().charge(isScarce ? 8 * MIB : 0);
+            for (int check = 1; check <= ClientConnection.STALLED_CHECKS; check++) {
+                unsent.remove().trySuccess();
+                assertThat(writer.check().isPresent()).isEqualTo(isScarce && check == ClientConnection.STALLED_CHECKS);
+            }
+        }
     }
 
     @Test

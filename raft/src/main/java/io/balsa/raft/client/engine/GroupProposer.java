@@ -31,10 +31,10 @@ public final class GroupProposer {
     private static final Duration OPENING_TIMEOUT = Duration.ofMinutes(1);
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A quarter of the results that a group stores for retries. */
-    private static final int MAX_RESULT_BYTES_IN_FLIGHT = 4 << 20;
+    /** As much as a group stores for retries. A leader can't delay a result, and drops those that exceed its memory. */
+    private static final int MAX_RESULT_BYTES_IN_FLIGHT = 16 << 20;
 
-    private static final int INITIAL_MAX_SENT = 4;
+    private static final int AVERAGED_RESULTS = 16;
 
     private final Dispatcher dispatcher;
     private final Optional<String> member;
@@ -47,11 +47,9 @@ public final class GroupProposer {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private long lastNumber;
 
-    /**
-     * The limit of unanswered commands at a remote leader. A leader can't delay a result, and drops those that its memory does not hold. Their size is
-     * unknown in advance, so this is a slow start: the limit doubles per round trip while commands wait for it, and a large result lowers it.
-     */
-    private int maxSent = INITIAL_MAX_SENT;
+    /** A moving average, which predicts the size of the next results. */
+    private long resultBytes;
+
     /** Null if there is none. */
     private Session session;
 
@@ -299,13 +297,12 @@ public final class GroupProposer {
     // ---- for the commands in flight --------------------------------------------------------------------------------
 
     boolean maySendBehind(int sent) {
-        return sent < maxSent
+        return sent * resultBytes < MAX_RESULT_BYTES_IN_FLIGHT
                 || (member.isPresent() && member.equals(dispatcher.endpoints().leader()));
     }
 
     void applied(GroupCommand command, long index, byte[] result) {
-        int fitting = Math.max(1, MAX_RESULT_BYTES_IN_FLIGHT / Math.max(1, result.length));
-        maxSent = Math.min(fitting, command.session.inFlight > maxSent ? maxSent + 1 : maxSent);
+        resultBytes += (result.length - resultBytes) / AVERAGED_RESULTS;
         onApplied.accept(index);
         ended(command, result, null);
     }

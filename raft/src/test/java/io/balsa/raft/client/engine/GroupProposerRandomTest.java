@@ -111,8 +111,8 @@ class GroupProposerRandomTest {
     }
 
     @ParameterizedTest(name = "results of {0} bytes")
-    @CsvSource({"10, 4 8 16 2", "1048576, 4 4 4 4 4 4 4 2"})
-    void theCommandsPerRoundTripDoubleUnlessTheirResultsAreLarge(int resultBytes, String expected) {
+    @CsvSource({"10, 60 60", "1048576, 60 17 17 17 9"})
+    void onlyLargeResultsLimitTheCommandsPerRoundTrip(int resultBytes, String expected) {
         Group group = new Group();
         try (RaftClient client = RaftClient.builder()
                 .service("a", group)
@@ -120,19 +120,22 @@ class GroupProposerRandomTest {
                 .timer(new FakeTimer())
                 .build()) {
             GroupProposer proposer = new GroupProposer(client, Optional.empty(), index -> {});
-            for (int i = 0; i < 30; i++) {
-                CompletableFuture<?> unused = proposer.propose(bytesOf(i), TimeUnit.HOURS.toNanos(1));
-            }
-            Sent opening = group.inFlight.remove(0);
-            opening.response().complete(group.apply(opening));
-            group.resultBytes = resultBytes;
-
             StringJoiner rounds = new StringJoiner(" ");
-            while (!group.inFlight.isEmpty()) {
-                List<Sent> round = List.copyOf(group.inFlight);
-                group.inFlight.clear();
-                rounds.add(String.valueOf(round.size()));
-                round.forEach(sent -> sent.response().complete(group.apply(sent)));
+            for (int burst = 0; burst < 2; burst++) {
+                for (int i = 0; i < 60; i++) {
+                    CompletableFuture<?> unused = proposer.propose(bytesOf(i), TimeUnit.HOURS.toNanos(1));
+                }
+                if (burst == 0) {
+                    Sent opening = group.inFlight.remove(0);
+                    opening.response().complete(group.apply(opening));
+                    group.resultBytes = resultBytes;
+                }
+                while (!group.inFlight.isEmpty()) {
+                    List<Sent> round = List.copyOf(group.inFlight);
+                    group.inFlight.clear();
+                    rounds.add(String.valueOf(round.size()));
+                    round.forEach(sent -> sent.response().complete(group.apply(sent)));
+                }
             }
             assertThat(rounds).hasToString(expected);
         }

@@ -162,6 +162,23 @@ class CommandOrderTest {
         });
 
         assertThat(sum).isEqualTo(20);
+        assertThat(time.await(session.counters().addAsync("locked", 0)).after()).isEqualTo(20);
+    }
+
+    @Test
+    void manyBlockedCallsRecoverWithinTheirTimeoutOverASlowLink() {
+        Runnable unlock = lock();
+        Session session = open(request -> {
+            CompletableFuture<Void> arrived = new CompletableFuture<>();
+            time.schedule(Duration.ofMillis(30).toNanos(), () -> arrived.complete(null));
+            return arrived.thenCompose(now -> cluster.submit(request));
+        });
+
+        assertThat(whileAdding(session, 100, () -> {
+                    time.advance(SessionOptions.defaults().requestTimeout().toMillis() * 3 / 4);
+                    unlock.run();
+                }))
+                .isEqualTo(100);
     }
 
     /** Runs a task while blocking calls each add 1 to the locked counter, and returns their highest result. */

@@ -35,10 +35,11 @@ public final class Sender {
     private final Capacity upkeepCapacity = new Capacity("renewals and releases");
     // Owned by the loop.
     private final CommandWindow withoutSession;
-    private CompletableFuture<Void> lastRetry = CompletableFuture.completedFuture(null);
+    private final YieldedRetries yielded;
 
     Sender(Engine engine) {
         this.engine = engine;
+        this.yielded = new YieldedRetries(engine.loop());
         this.withoutSession =
                 engine.newWindow(CommandWindow.Limits.WITHOUT_SESSION, CommandWindow.Guarantee.NONE, engine::hasEnded);
     }
@@ -172,16 +173,8 @@ public final class Sender {
         return withoutSession;
     }
 
-    /**
-     * Retries the commands that have yielded, one at a time. Each that is still blocked delays the commands behind it by a round trip.
-     *
-     * @return to be completed when this retry is over
-     */
-    CompletableFuture<Void> retryInTurn(Runnable retry) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        engine.loop().when(lastRetry, (done, failure) -> retry.run());
-        lastRetry = over;
-        return over;
+    YieldedRetries yielded() {
+        return yielded;
     }
 
     /** Makes the close wait for a release whose command is submitted later. Only in the loop. */

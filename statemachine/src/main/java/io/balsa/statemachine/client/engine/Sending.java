@@ -69,8 +69,8 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
     private int lockedRetries;
     private long firstLockedNanos;
 
-    /** Of {@link Sender#retryInTurn}; null if it has never yielded. */
-    private CompletableFuture<Void> turn;
+    /** Its last task in {@link YieldedRetries}; null if it has never yielded. */
+    private Runnable turn;
 
     /** A command for whichever session is open. */
     Sending(Engine engine, Operation operation, Command.Builder command, Capacity capacity, BlockingCall blocking) {
@@ -305,7 +305,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         } else if (!result.hasError()) {
             long id = session == null ? SessionOpener.NONE : session.id();
             Outcome known = new Outcome(response.index(), result, sentNanos, id);
-            finish();
+            finish(true);
             outcome.complete(known);
         } else if (Failures.isLimitOfResults(result.getError())) {
             yieldOrFail(result.getError());
@@ -316,7 +316,7 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
 
     /** Schedules the retry of a command that was certainly not applied under its number. Returns false if there is no time. */
     private boolean retriesLater(Runnable task) {
-        endTurn();
+        endTurn(false);
         if (lockedRetries == 0) {
             firstLockedNanos = sinceNanos;
         }
@@ -338,7 +338,10 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
                 retry();
             }
         };
-        if (!yieldsWhenBlocked() || !retriesLater(() -> turn = engine.commands().retryInTurn(inTurn))) {
+        if (yieldsWhenBlocked()
+                && retriesLater(() -> engine.commands().yielded().add(inTurn))) {
+            turn = inTurn;
+        } else {
             fail(Failures.ofRefusal(operation.what(), obstacle));
         }
     }
@@ -352,9 +355,9 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
         }
     }
 
-    private void endTurn() {
+    private void endTurn(boolean hasSucceeded) {
         if (turn != null) {
-            turn.complete(null);
+            engine.commands().yielded().remove(turn, hasSucceeded);
         }
     }
 
@@ -394,12 +397,12 @@ final class Sending extends Entrant implements SessionSuccession.Waiter, Depende
     }
 
     private void fail(RequestException failure) {
-        finish();
+        finish(false);
         outcome.completeExceptionally(failure);
     }
 
-    private void finish() {
-        endTurn();
+    private void finish(boolean hasSucceeded) {
+        endTurn(hasSucceeded);
         if (engine.unfinished().remove(this) && capacity != null) {
             capacity.release(bytes);
         }

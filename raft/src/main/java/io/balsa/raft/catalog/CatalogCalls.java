@@ -7,6 +7,7 @@ import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,14 +88,25 @@ public final class CatalogCalls {
             Set<NodeId> responded = catalog.responded(name);
             if (begun == null && responded.containsAll(needed) && catalog.isQuorum(responded) && !name.isForgotten) {
                 begin(name.known).ifPresent(next -> {
+                    recordIntent(name, next);
                     begun = next;
-                    name.known = next;
-                    catalog.advance(name);
                 });
             }
             if (begun != null && name.work.isDone() && hasSucceeded(name)) {
                 result.complete(null);
             }
+        }
+
+        void recordIntent(Name name, Incarnation next) {
+            try {
+                if (!next.equals(name.known)) {
+                    catalog.hosts.change(catalog.roster().deciding());
+                }
+            } catch (StorageException unsaved) {
+                throw rejected(unsaved.getMessage());
+            }
+            name.known = next;
+            catalog.advance(name);
         }
 
         void timeOut(Name name) {
@@ -218,8 +230,7 @@ public final class CatalogCalls {
                 }
                 checkTakesReplicas(catalog.self);
                 if (known.isLive() && canStop(name)) {
-                    name.known = known.in(Phase.DELETING);
-                    catalog.advance(name);
+                    recordIntent(name, known.in(Phase.DELETING));
                 }
                 return Optional.of(wanted).filter(any -> known.phase() == Phase.DELETED);
             }

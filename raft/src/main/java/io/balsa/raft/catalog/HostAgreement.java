@@ -17,8 +17,9 @@ import java.util.function.Predicate;
  * Makes the hosts agree on their {@link Roster}. Used with the catalog's lock held.
  *
  * <p>Hosts exchange catalog entries only while their rosters are equal. The quorum changes in two steps, as in joint consensus. First the
- * members become one more view. Then each of them compares all its names with all the others, and only then do the earlier views go. So each
- * name was either promised by a majority of the new view, or is known to all of it. Both steps need every member, and therefore no leader.
+ * members become one more view. Then they, and at least half of each earlier view, send all their names to all members. Only then do the earlier
+ * views go. So each name was either promised by a majority of the new view, or is known to all of it. Both steps need every member,
+ * and therefore no leader.
  *
  * <p>A Raft group could not do this job: it can't bootstrap beside hosts of earlier versions, or outlive the loss of most hosts.
  */
@@ -57,7 +58,7 @@ final class HostAgreement {
                 new Roster.Host(
                         0, 0, Roster.State.ACTIVE, "", host.addressOf(name).orElse(""))));
         // Not saved before it changes, so the list of a host that has met no other can still be corrected.
-        use(withSelf(saved.orElseGet(() -> new Roster(host.disk(), 0, hosts, joins ? Set.of() : Set.of(this.listed)))));
+        use(withSelf(saved.orElseGet(() -> new Roster(host.disk(), 0, hosts, joins ? Set.of() : Set.of(this.listed), Set.of()))));
     }
 
     /** Needs no lock. */
@@ -146,15 +147,9 @@ final class HostAgreement {
         agreeing().stream()
                 .filter(peer -> !synced.contains(peer) && catalog.isSyncedWith(peer))
                 .forEach(synced::add);
-        Set<NodeId> members = roster.members();
-        if (!roster.isAgreed() && agreeing().containsAll(members) && roster.blocksOthers(members)) {
-            change(roster.joint());
-            if (synced.containsAll(members)
-                    && reporting(report -> report.synced().containsAll(members)
-                                    && report.roster().equals(roster))
-                            .containsAll(members)) {
-                change(roster.agreed());
-            }
+        if (isChanging()) {
+            Roster joint = roster.joint();
+            change(joint.equals(roster) && canChangeViews(syncedWithAll()) ? roster.agreed() : joint);
         }
         if (++quietRounds > GRACE_ROUNDS) {
             quietRounds = 0;
@@ -165,6 +160,25 @@ final class HostAgreement {
                     .forEach(host::forget);
         }
         report(peers);
+    }
+
+    /** Whether the members are not the only view yet, and all hosts respond that the next step needs. */
+    boolean isChanging() {
+        // Hosts that join would otherwise become a cluster of their own.
+        boolean waitsForCluster = roster.views().isEmpty() && roster.deciders().isEmpty();
+        return !waitsForCluster && !roster.isAgreed() && canChangeViews(agreeing());
+    }
+
+    private boolean canChangeViews(Set<NodeId> those) {
+        return !roster.members().isEmpty() && those.containsAll(roster.members()) && roster.blocksOthers(those);
+    }
+
+    /** The hosts whose names all members have stored, under this roster. */
+    private Set<NodeId> syncedWithAll() {
+        Set<NodeId> members = roster.members();
+        Set<NodeId> hosts = agreeing();
+        hosts.removeIf(name -> !(name.equals(self) ? synced : reports.get(name).synced()).containsAll(members));
+        return hosts;
     }
 
     /** A host may also be retired by moving its replicas away, stopping it, and taking it off the lists. */

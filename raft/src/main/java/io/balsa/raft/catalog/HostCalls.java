@@ -32,6 +32,9 @@ public final class HostCalls {
     /** How long a host that has just opened waits for its connections, before it believes that another is down. */
     private static final int CONNECT_TICKS = 10;
 
+    private static final String NOT_SYNCED =
+            "the hosts don't agree on their groups yet; if two have created one name at once, delete it";
+
     /** Hears how many replicas are in place. Called with the catalog's lock held. */
     public interface Progress {
         void moved(int replicas, int total);
@@ -121,6 +124,11 @@ public final class HostCalls {
             return havePeersResponded() && require(catalog.isQuorum(agreeing), catalog.whyNoQuorum(agreeing));
         }
 
+        /** Waits for the new view, if all its hosts run. Until then a new disk does not count, and a removed host may still be needed. */
+        boolean hasTakenEffect() {
+            return require(!catalog.hosts.isChanging(), NOT_SYNCED);
+        }
+
         boolean isUp(NodeId name) {
             return require(
                     catalog.hosts.agreeing().contains(name),
@@ -192,7 +200,7 @@ public final class HostCalls {
 
         @Override
         boolean hasSucceeded() {
-            return isUp(host) && hasQuorum() && (address.isPresent() || await(lost()));
+            return isUp(host) && hasQuorum() && (address.isPresent() || await(lost())) && hasTakenEffect();
         }
 
         private List<Name> lost() {
@@ -240,16 +248,14 @@ public final class HostCalls {
 
         /** Otherwise this host may not know all groups that are there. */
         private boolean isSynced() {
-            return require(
-                    catalog.hosts.hasAllNames(),
-                    "the hosts don't agree on their groups yet; if two have created one name at once, delete it");
+            return require(catalog.hosts.hasAllNames(), NOT_SYNCED);
         }
 
         private boolean leavesQuorum() {
             Set<NodeId> others = catalog.hosts.agreeing();
             Set<NodeId> staying = catalog.roster().members();
-            others.remove(host);
             staying.remove(host);
+            others.retainAll(staying);
             return require(
                     catalog.isQuorum(others) || (!staying.isEmpty() && others.containsAll(staying)),
                     "the remaining hosts would have no majority; remove those that are down first");
@@ -301,11 +307,12 @@ public final class HostCalls {
             if (!await(catalog.namesOn(host))) {
                 return false;
             }
-            boolean isDone = !removes || !entry().isMember();
-            if (!isDone && leavesQuorum()) {
+            if (removes && entry().isMember() && leavesQuorum()) {
                 change(entry().in(Roster.State.REMOVED));
+                return false;
             }
-            return isDone;
+            // Checked again, since another host may have been removed at the same time.
+            return !removes || (leavesQuorum() && hasTakenEffect());
         }
     }
 

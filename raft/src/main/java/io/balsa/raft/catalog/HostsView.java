@@ -55,7 +55,8 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
                     .forEach(
                             name -> problems.add(
                                     "host " + name
-                                            + " belongs to another cluster with the same clusterId, and is ignored; correct the lists"));
+                                            + " belongs to another cluster with the same clusterId, and is ignored. Correct the lists;"
+ + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
             catalog.names().forEach(name -> name.conflict(catalog.self).ifPresent(problems::add));
             List<Group> groups = catalog.names().stream()
                     .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE && !name.known.mayBeUnborn())

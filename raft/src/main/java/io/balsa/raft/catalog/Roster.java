@@ -26,8 +26,10 @@ import java.util.stream.Stream;
  * @param origin sets the cluster apart from others with its ID: the lowest store ID among the hosts that first agreed
  * @param epoch how often all hosts have agreed on a single view; 0 while the views come from their lists
  * @param views sets of {@linkplain #idOf IDs}. A quorum is a majority of each
+ * @param deciders the hosts that had met when they first changed a name or agreed; empty until then
  */
-public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set<NodeId>> views) {
+public record Roster(
+        String origin, long epoch, Map<NodeId, Host> hosts, Set<Set<NodeId>> views, Set<NodeId> deciders) {
     /** Of two concurrent changes, the later state wins. */
     enum State {
         ACTIVE,
@@ -72,6 +74,7 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
     public Roster {
         hosts = Collections.unmodifiableSortedMap(new TreeMap<>(hosts));
         views = Set.copyOf(views);
+        deciders = Set.copyOf(deciders);
     }
 
     Host host(NodeId name) {
@@ -106,13 +109,10 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
     }
 
     private Set<NodeId> idsOf(Collection<NodeId> names) {
-        return names.stream()
-                .filter(name -> host(name).isMember())
-                .map(this::idOf)
-                .collect(Collectors.toSet());
+        return names.stream().map(this::idOf).collect(Collectors.toSet());
     }
 
-    /** A host on a new disk has forgotten its promises, so it counts in no earlier view. */
+    /** A host on a new disk has forgotten its promises, so it counts in no earlier view. A removed one counts until its views go. */
     boolean isQuorum(Set<NodeId> names) {
         Set<NodeId> ids = idsOf(names);
         return views.isEmpty()
@@ -120,10 +120,14 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
                 : views.stream().allMatch(view -> 2 * count(view, ids::contains) > view.size());
     }
 
-    /** Whether all other hosts together are a majority of no view. */
+    /** Whether these hosts overlap each majority of each view. Only the operator can waive the promises of a lost disk. */
     boolean blocksOthers(Set<NodeId> names) {
         Set<NodeId> ids = idsOf(names);
-        return views.stream().allMatch(view -> 2 * count(view, id -> ids.contains(id) || isLost(id)) >= view.size());
+        return views.stream().allMatch(view -> 2 * count(view, id -> ids.contains(id) || isAbandoned(id)) >= view.size());
+    }
+
+    private boolean isAbandoned(NodeId id) {
+        return isLost(id) && host(Incarnation.hostOf(id)).disk().isEmpty();
     }
 
     private static long count(Set<NodeId> view, Predicate<NodeId> test) {
@@ -133,19 +137,28 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
     Roster with(NodeId name, Host host) {
         Map<NodeId, Host> next = new TreeMap<>(hosts);
         next.put(name, host);
-        return new Roster(origin, epoch, next, views);
+        return new Roster(origin, epoch, next, views, deciders);
     }
 
     /** With the current members as one more view. */
     Roster joint() {
         Set<Set<NodeId>> more = new HashSet<>(views);
         more.add(idsOf(members()));
-        return new Roster(origin, epoch, hosts, more);
+        return new Roster(origin, epoch, hosts, more, deciders);
     }
 
     /** With the current members as the only view. */
     Roster agreed() {
-        return new Roster(origin, epoch + 1, hosts, Set.of(idsOf(members())));
+        return new Roster(origin, epoch + 1, hosts, Set.of(idsOf(members())), epoch == 0 ? met() : deciders);
+    }
+
+    /** Before a name changes. If the quorum needs hosts of earlier versions, these may have met others. */
+    Roster deciding() {
+        return deciders.isEmpty() && isQuorum(met()) ? new Roster(origin, epoch, hosts, views, met()) : this;
+    }
+
+    private Set<NodeId> met() {
+        return hosts.keySet().stream().filter(name -> host(name).version() > 0).collect(Collectors.toSet());
     }
 
     /** A host that has met no other stays in epoch 0, so that it can't overrule the cluster to which it is added. */
@@ -153,9 +166,13 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
         return views.equals(Set.of(idsOf(members()))) && (epoch > 0 || hosts.size() == 1);
     }
 
-    /** Catalogs of unrelated clusters must not meet, since a deletion in one would erase the other's group of that name. */
+    /**
+     * Catalogs of unrelated clusters must not meet, since a deletion in one would erase the other's group of that name. New hosts that are a
+     * majority of their own list can't tell that a cluster exists, so they become such a cluster if they change a name before they meet it.
+     */
     boolean isUnrelatedTo(Roster other) {
-        return epoch > 0 && other.epoch > 0 && !origin.equals(other.origin);
+        return (epoch > 0 && other.epoch > 0 && !origin.equals(other.origin))
+                || (!deciders.isEmpty() && !other.deciders.isEmpty() && Collections.disjoint(deciders, other.deciders));
     }
 
     Roster merge(Roster other) {
@@ -163,7 +180,9 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
         Map<NodeId, Host> allHosts = new TreeMap<>();
         Set<Set<NodeId>> allViews = new HashSet<>();
         SortedSet<String> origins = new TreeSet<>();
+        Set<NodeId> allDeciders = new HashSet<>();
         for (Roster each : List.of(this, other)) {
+            allDeciders.addAll(each.deciders);
             each.hosts.forEach((name, host) -> {
                 // Once the hosts have agreed, a list only says where to find them.
                 if (latest == 0 || host.version() > 0) {
@@ -175,15 +194,16 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
                 origins.add(each.origin);
             }
         }
-        return new Roster(origins.first(), latest, allHosts, allViews);
+        return new Roster(origins.first(), latest, allHosts, allViews, allDeciders);
     }
 
-    /** The origin, the epoch, the views, and one line per host. Equal rosters have equal lines. */
+    /** The origin, the epoch, the views, the deciders, and one line per host. Equal rosters have equal lines. */
     public List<String> encode() {
         List<String> lines = new ArrayList<>();
         lines.add(origin);
         lines.add(Long.toString(epoch));
         lines.add(views.stream().map(Roster::encodeIds).sorted().collect(Collectors.joining(" ")));
+        lines.add(encodeIds(deciders));
         hosts.forEach((name, host) -> lines.add(name.value() + " " + host.generation() + " " + host.version() + " "
                 + host.state() + " " + host.disk() + " " + host.address()));
         return lines;
@@ -193,7 +213,7 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
     public static Roster decode(List<String> lines) {
         try {
             Map<NodeId, Host> hosts = new TreeMap<>();
-            for (String line : lines.subList(3, lines.size())) {
+            for (String line : lines.subList(4, lines.size())) {
                 String[] words = line.split(" ", -1);
                 hosts.put(
                         NodeId.of(words[0]),
@@ -208,7 +228,8 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
                     lines.get(0),
                     Long.parseLong(lines.get(1)),
                     hosts,
-                    split(lines.get(2), " ").map(Roster::decodeIds).collect(Collectors.toSet()));
+                    split(lines.get(2), " ").map(Roster::decodeIds).collect(Collectors.toSet()),
+                    decodeIds(lines.get(3)));
         } catch (IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("the roster of hosts is incomplete", e);
         }

@@ -47,6 +47,9 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     private static final long CLOSE_SECONDS = 30;
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** About 1 MiB per second. */
+    private static final long PURGED_BYTES_PER_TICK = 100 << 10;
+
     final GroupCatalog catalog;
     final CatalogCalls calls;
     final HostCalls hostCalls;
@@ -160,6 +163,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
             catalog.tick();
             calls.tick();
             hostCalls.tick();
+            files.ifPresent(there -> there.logs().purgeSome(PURGED_BYTES_PER_TICK));
             if (catalog.isRejected() && isWarningDue("")) {
                 LOG.warn("{}", HostsView.whyRejected(self));
             }

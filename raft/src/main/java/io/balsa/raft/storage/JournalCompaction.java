@@ -22,7 +22,7 @@ final class JournalCompaction {
 
     private static final int COPIES_PER_SEGMENT = 4;
 
-    /** A purge copies all logs, so it is skipped if they exceed this fraction of a segment. */
+    /** A purge copies all logs, so it begins at once only if they fit in this fraction of a segment. */
     private static final int PURGED_FRACTION = 8;
 
     private enum Need {
@@ -51,6 +51,14 @@ final class JournalCompaction {
     /** The beginning that the last purge asked for. Changed with the disk lock. */
     private volatile long purgeTo;
 
+    /** The last record of the log that was removed last. Changed with the disk lock. */
+    private volatile long removedAt;
+
+    /** What the next purge may copy on top of that fraction. Guarded by the disk lock. */
+    private long purgeBudgetBytes;
+
+    private volatile boolean isPurgeLong;
+
     /**
      * @param groups all groups, including those that are added later
      * @param newNumber returns a number that no record has used
@@ -67,16 +75,33 @@ final class JournalCompaction {
         changed = true;
     }
 
-    /**
-     * Makes the next steps delete all records of removed logs, if that is cheap. A corrupt record keeps the journal from opening, since it
-     * can't be told whose it was. The caller holds the disk lock.
-     */
-    void purge() {
-        if (groups.stream().mapToLong(GroupState::neededBytes).sum() <= segmentBytes / PURGED_FRACTION) {
+    void onRemoved(long lastRecord) {
+        removedAt = lastRecord;
+    }
+
+    /** Whether records of a removed log are left. A corrupt one keeps the journal from opening, since its owner is then unknown. */
+    boolean hasRemovedRecords() {
+        return removedAt >= journal.firstIndex();
+    }
+
+    /** Makes the next steps delete those records, once the budget covers a copy of all logs. The caller holds the disk lock. */
+    void purge(long moreBudgetBytes) {
+        if (!hasRemovedRecords() || removedAt < purgeTo) {
+            return;
+        }
+        purgeBudgetBytes += moreBudgetBytes;
+        long excessBytes = groups.stream().mapToLong(GroupState::neededBytes).sum() - segmentBytes / PURGED_FRACTION;
+        if (excessBytes <= purgeBudgetBytes) {
+            isPurgeLong = excessBytes > 0;
+            purgeBudgetBytes = 0;
             journal.endSegment();
             purgeTo = journal.lastIndex() + 1;
             changed = true;
         }
+    }
+
+    boolean isInLongPurge() {
+        return isPurgeLong && purgeTo > triedTo;
     }
 
     /** Whether there is work. May be called from any thread. */

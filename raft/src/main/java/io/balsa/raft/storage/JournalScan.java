@@ -20,6 +20,7 @@ final class JournalScan {
     private final Map<Integer, Track> tracks = new TreeMap<>();
     private final Map<String, Integer> numbers = new HashMap<>();
     private int lastNumber;
+    private long removedAt;
 
     /** The records with one number. */
     private static final class Track {
@@ -54,6 +55,7 @@ final class JournalScan {
         int number = record.number();
         lastNumber = Math.max(lastNumber, number);
         if (record instanceof GroupRecord.Remove) {
+            removedAt = entry.index();
             remove(number);
             return;
         }
@@ -177,6 +179,11 @@ final class JournalScan {
                 .filter(numbered -> numbered.getValue().facts == null && numbered.getValue().isCopy)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** The last entry that removes a log or a copy; 0 if none does. */
+    long removedAt() {
+        return removedAt;
     }
 
     /** The highest number of all records. */

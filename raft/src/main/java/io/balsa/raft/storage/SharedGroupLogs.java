@@ -53,6 +53,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
         lastNumber.set(scan.lastNumber());
         journal = new Journal(log, where, size);
         compaction = new JournalCompaction(journal, groups.values(), lastNumber::incrementAndGet, segmentBytes);
+        compaction.onRemoved(scan.removedAt());
         for (JournalScan.Found each : found) {
             groups.put(
                     each.name(),
@@ -224,6 +225,7 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
                 journal.atDisk(() -> {
                     removed.remove();
                     groups.remove(group);
+                    compaction.onRemoved(removed.lastAt());
                     journal.syncAll();
                 });
             }
@@ -234,15 +236,27 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
 
     /** Frees the space of removed logs now, since a host without traffic has no idle turns. Syncs go on between its steps. */
     void compact() {
-        long removedAt = journal.lastIndex();
         // One at a time, so that the callers that have waited share one purge.
         synchronized (compaction) {
-            if (journal.firstIndex() <= removedAt) {
-                journal.atDisk(compaction::purge);
-            }
-            for (int step = 0; step < MAX_COMPACTION_STEPS && compaction.isDue(); step++) {
+            journal.atDisk(() -> compaction.purge(0));
+            // A purge of large logs is left to purgeSome, which lets the syncs in between.
+            for (int step = 0; step < MAX_COMPACTION_STEPS && compaction.isDue() && !compaction.isInLongPurge(); step++) {
                 journal.atDisk(compaction::step);
             }
+        }
+    }
+
+    /**
+     * Takes one step toward deleting the records of removed logs, where {@link #compact} had too much to copy. Call it periodically.
+     *
+     * @param budgetBytes how much it may copy per call, on average
+     */
+    public void purgeSome(long budgetBytes) {
+        if (journal.isUsable() && compaction.hasRemovedRecords()) {
+            journal.atDiskIfFree(() -> {
+                compaction.purge(budgetBytes);
+                compaction.step();
+            });
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import static io.balsa.raft.storage.Entries.entries;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.memory.MemoryLogStorage;
@@ -16,12 +17,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk space of a shared log stays limited, whatever its groups do. */
 @Tag("slow")
@@ -70,6 +74,38 @@ class SharedGroupLogsCompactionTest {
         assertThat(log.firstIndex()).isEqualTo(first);
         assertThat(log.read(first, last, Long.MAX_VALUE)).isEqualTo(entries(first, (int) (last - first + 1), 1));
         assertThat(log.lastIndex()).isEqualTo(last);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemovedLogBesideALargeOneIsPurgedWithinTheBudget(boolean restarts) throws IOException {
+        appendTo(logs.of("large", STORE_ID), 30);
+        logs.of("the-removed-group", STORE_ID).close();
+        logs.remove("the-removed-group");
+        logs.compact();
+        if (restarts) {
+            logs.close();
+            open();
+        }
+        long before = bytesOnDisk();
+        IntStream.range(0, 100).forEach(tick -> logs.purgeSome(1));
+        assertThat(bytesOnDisk()).isEqualTo(before);
+
+        IntStream.range(0, 100).forEach(tick -> logs.purgeSome(16 << 10));
+        logs.close();
+        // A recycled segment may still have these bytes.
+        flipBitIn("the-removed-group");
+        open();
+        assertWhole(logs.of("large", STORE_ID), 1, 3_000);
+    }
+
+    private void flipBitIn(String text) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                String flipped = (char) (text.charAt(0) ^ 1) + text.substring(1);
+                Files.writeString(file, Files.readString(file, ISO_8859_1).replace(text, flipped), ISO_8859_1);
+            }
+        }
     }
 
     @Test

@@ -27,6 +27,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     private final Path directory;
     private final DataDirectory.Identity owner;
     private final String group;
+    private final boolean isOnRunningHost;
     private final LogStorage log;
     private final FileSnapshotStorage snapshots;
     private final Optional<SnapshotMetadata> snapshot;
@@ -39,12 +40,18 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
      * @throws StorageException if it is corrupt or empty
      */
     public StoppedGroup(Path directory, DataDirectory.Identity owner, EncryptionKeys keys) {
+        this(directory, owner, keys, Optional.empty());
+    }
+
+    /** The same on a running host, whose shared log stays open. */
+    public StoppedGroup(Path directory, DataDirectory.Identity owner, EncryptionKeys keys, Optional<SharedGroupLogs> ofHost) {
+        this.isOnRunningHost = ofHost.isPresent();
         this.directory = directory;
         this.owner = owner;
         this.group = nameOf(directory);
         try {
             DataDirectory opened = open(directory, owner, keys);
-            log = group.isEmpty() ? opened.openLog() : opened.openLog(openSharedLog(keys), group);
+            log = group.isEmpty() ? opened.openLog() : opened.openLog(ofHost.orElseGet(() -> openSharedLog(keys)), group);
             closers.push(log::close);
             snapshots = opened.openSnapshots();
             closers.push(snapshots::close);
@@ -69,7 +76,7 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     }
 
     private DataDirectory open(Path path, DataDirectory.Identity of, EncryptionKeys keys) {
-        DataDirectory opened = DataDirectory.open(path, of.clusterId(), NodeId.of(of.nodeId()));
+        DataDirectory opened = isOnRunningHost ? DataDirectory.openOfGroup(path, of.clusterId(), NodeId.of(of.nodeId())) : DataDirectory.open(path, of.clusterId(), NodeId.of(of.nodeId()));
         closers.push(opened::close);
         return opened.useKeysToRead(keys);
     }

@@ -10,6 +10,7 @@ import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.DirectoryOfNewCluster;
 import io.balsa.raft.storage.FormerGroup;
+import io.balsa.raft.storage.GenerationStart;
 import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.ImportedStore;
@@ -25,8 +26,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -210,9 +209,7 @@ final class NewCluster {
 
     /** Where the log of a cluster with these members begins, which gets a state that ends with this entry. */
     static SnapshotMetadata beginning(SnapshotMetadata last, Configuration members) {
-        Instant now = Instant.now();
-        long nowMicros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
-        return FormerState.beginning(last, members, nowMicros, new SecureRandom().nextLong());
+        return GenerationStart.after(last, members);
     }
 
     /** Writes the state with which a cluster begins. */

@@ -1,4 +1,4 @@
-package io.balsa.server.command.offline;
+package io.balsa.raft.backup;
 
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;

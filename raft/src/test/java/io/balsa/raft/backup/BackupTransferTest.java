@@ -1,4 +1,4 @@
-package io.balsa.server.command.offline;
+package io.balsa.raft.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup appears under its name only when all of it has come. */
-class BackupDownloadTest {
+class BackupTransferTest {
     private static final NodeId NODE = NodeId.of("n1");
     private static final int PART = 1_000;
 
@@ -78,7 +78,7 @@ class BackupDownloadTest {
     @Test
     void aWholeBackupIsForItsOwnerOnly() throws Exception {
         Path file = temporary.resolve("backup");
-        BackupFile saved = BackupDownload.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
+        BackupFile saved = BackupTransfer.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
         assertThat(saved.metadata().index()).isEqualTo(7);
         assertThat(BackupFile.open(file).origin()).isEqualTo(saved.origin());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -89,11 +89,11 @@ class BackupDownloadTest {
     @Test
     void aDamagedSnapshotReplacesNoEarlierBackup() throws Exception {
         Path file = temporary.resolve("backup");
-        BackupDownload.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
+        BackupTransfer.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);
         byte[] earlier = Files.readAllBytes(file);
         byte[] damaged = snapshot.toByteArray();
         damaged[2 * PART] ^= 1;
-        assertThatThrownBy(() -> BackupDownload.save(sending(damaged), "", file, EncryptionKeys.NONE))
+        assertThatThrownBy(() -> BackupTransfer.save(sending(damaged), "", file, EncryptionKeys.NONE))
                 .hasMessageContaining("is damaged");
         assertThat(file).hasBinaryContent(earlier);
         assertThat(temporary.toFile().list()).containsExactly("backup");
@@ -103,7 +103,7 @@ class BackupDownloadTest {
     @Test
     void anOlderServerIsNamedAsTheReason() {
         Path file = temporary.resolve("backup");
-        assertThatThrownBy(() -> BackupDownload.save(
+        assertThatThrownBy(() -> BackupTransfer.save(
                         request -> CompletableFuture.completedFuture(status()), "", file, EncryptionKeys.NONE))
                 .hasMessageContaining("earlier version of Balsa, which can't send a backup");
         assertThat(file).doesNotExist();

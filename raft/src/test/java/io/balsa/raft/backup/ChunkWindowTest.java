@@ -1,6 +1,6 @@
-package io.balsa.server.command.offline;
+package io.balsa.raft.backup;
 
-import static io.balsa.server.command.offline.ChunkWindow.MAX_CHUNK_BYTES;
+import static io.balsa.raft.backup.ChunkWindow.MAX_CHUNK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.port.ClientRequest;

@@ -1,15 +1,15 @@
 package io.balsa.raft;
 
 import io.balsa.raft.adapter.NodeIdentity;
+import io.balsa.raft.backup.HostRestores;
 import io.balsa.raft.catalog.CatalogCalls;
-import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
 import io.balsa.raft.catalog.HostCalls;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
-import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.catalog.Roster;
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
@@ -54,10 +54,12 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     final CatalogCalls calls;
     final HostCalls hostCalls;
 
+    /** Empty if everything is kept in memory. */
+    final Optional<HostRestores> restores;
+
     private final NodeId self;
     private final String disk;
     private final HostService service;
-    private final Map<String, Restore> restores = new ConcurrentHashMap<>();
     private final GroupsHost groups;
     private final NettyGroupTransports transports;
     private final Optional<GroupFiles> files;
@@ -94,8 +96,6 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
             LOG.warn("{}; node {} gets the roster from the other hosts", corrupt.getMessage(), self);
             joins = true;
         }
-        files.ifPresent(
-                there -> there.restores().forEach((group, order) -> restores.put(group, Restore.decode(order))));
         catalog = new GroupCatalog(
                 self,
                 description.settings.listed(),
@@ -111,46 +111,23 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         thread = new ScheduledThreadPoolExecutor(
                 1, DaemonThreads.named("balsa-catalog-" + self), new ThreadPoolExecutor.DiscardPolicy());
         workers = Executors.newCachedThreadPool(DaemonThreads.named("balsa-replicas-" + self));
+        restores = files.map(there -> new HostRestores(description.settings, there, catalog, calls, this, this::execute));
     }
 
     // The ticks run until this object is closed.
     @SuppressWarnings("FutureReturnValueIgnored")
     void begin() {
         transports.memberMessages().receive(TOPIC, this);
-        restores.forEach(this::restore);
+        restores.filter(HostRestores::hasOrders).ifPresent(any -> transports.connect());
         thread.scheduleWithFixedDelay(this::tick, 0, GroupCatalog.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void restore(String group, Restore order) {
-        GroupFiles there = files.orElseThrow();
-        if (!there.hasRestored(group)
-                && catalog.replica(group).filter(order::isFor).isEmpty()) {
-            // The operator has deleted the data.
-            restores.remove(group);
-            there.forgetRestore(group);
-            return;
+    /** Runs work that blocks, for a call of the application. */
+    synchronized void execute(Runnable work) {
+        if (workers.isShutdown()) {
+            throw new NotAppliedException("node " + self + " is closed");
         }
-        transports.connect();
-        CompletableFuture<?> unused = calls.restore(group, order).whenComplete((done, failure) -> {
-            if (failure == null) {
-                LOG.info("node {} has restored group '{}'", self, group);
-                there.forgetRestore(group);
-            } else {
-                LOG.error(
-                        "{}; the data stays in restores/ of node {}",
-                        failure.getCause().getMessage(),
-                        self);
-            }
-        });
-    }
-
-    /** Puts the data of a restored group in place, if this replica is its first. */
-    void prepare(String group, CatalogEntry entry) {
-        if (Optional.ofNullable(restores.get(group))
-                .filter(order -> order.isFor(entry))
-                .isPresent()) {
-            files.orElseThrow().useRestored(group);
-        }
+        workers.execute(work);
     }
 
     /** Responds to a request for {@link HostService#PART}. The network's thread must not wait for the catalog. */

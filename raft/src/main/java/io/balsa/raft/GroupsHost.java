@@ -9,12 +9,16 @@ import io.balsa.raft.assembly.NodeData;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.backup.BackupTransfer;
+import io.balsa.raft.backup.HostBackups;
+import io.balsa.raft.backup.HostRestores;
 import io.balsa.raft.catalog.CatalogCalls;
 import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
 import io.balsa.raft.catalog.HostCalls;
 import io.balsa.raft.catalog.HostService;
+import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
@@ -22,7 +26,9 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
+import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.node.RaftHost;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
@@ -85,6 +91,7 @@ final class GroupsHost implements AutoCloseable {
     private final Optional<Consumer<GroupSetup>> eachGroup;
     private final CatalogDriver driver;
     private final LeaderBalance balance;
+    private final HostBackups backups;
 
     /** Empty if everything is kept in memory. */
     private final Optional<GroupFiles> files;
@@ -152,6 +159,8 @@ final class GroupsHost implements AutoCloseable {
                         settings.dataDirectory().orElseThrow(), parts.keep("log", SharedGroupLogs.open(directory))));
         driver = parts.keep(
                 "catalog", new CatalogDriver(description, identity, eachGroup.isPresent(), this, transports, files));
+        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(BackupTransfer.ANSWER_MILLIS);
+        backups = new HostBackups((address, group) -> new NettyRaftService(address, identity.clusterId(), group, limits, port.tls(), threads), settings.encryption);
         BootstrapConsent consent = new BootstrapConsent(
                 settings,
                 group -> directoryOf(group).filter(Files::exists).isPresent(),
@@ -218,6 +227,18 @@ final class GroupsHost implements AutoCloseable {
     /** Like {@link #call}. */
     CompletableFuture<Void> changeHosts(Function<HostCalls, CompletableFuture<Void>> call) {
         return onExecutor(call.apply(driver.hostCalls));
+    }
+
+    /** Like {@link #call}. */
+    CompletableFuture<Void> restore(Function<HostRestores, CompletableFuture<Void>> call) {
+        return onExecutor(call.apply(driver.restores
+                .filter(any -> eachGroup.isPresent())
+                .orElseThrow(() -> new IllegalStateException("a restore needs a data directory and eachGroup(…)"))));
+    }
+
+    CompletableFuture<Void> backup(Path directory, Consumer<String> onSaved) {
+        return onExecutor(driver.hostCalls.awaitGroups()
+                .thenRunAsync(() -> backups.saveAll(HostsView.of(driver.catalog), directory, onSaved), driver::execute));
     }
 
     private CompletableFuture<Void> onExecutor(CompletableFuture<Void> call) {
@@ -344,7 +365,7 @@ final class GroupsHost implements AutoCloseable {
                 checkNotAlone(group);
             }
             CatalogEntry entry = driver.catalog.replicaOrListed(group);
-            driver.prepare(group, entry);
+            driver.restores.ifPresent(restores -> restores.prepare(group, entry));
             return UsedStates.start(newReplica, replica -> start(group, entry, replica, own, member, onStart));
         } finally {
             if (!member.start.isDone()) {
@@ -531,6 +552,7 @@ final class GroupsHost implements AutoCloseable {
     public void close() {
         isClosed = true;
         balance.close();
+        backups.close();
         RaftGroup.closeUninterrupted(() -> {
             endAll();
             driver.close();

@@ -4,6 +4,8 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -162,6 +164,51 @@ public final class RaftGroups implements AutoCloseable {
     public CompletableFuture<Void> join(String group) {
         GroupsHost.checkName(group);
         return host.call(calls -> calls.move(group, Optional.empty(), id(), (index, last) -> {}));
+    }
+
+    /** Saves all groups without reporting progress; see {@link #backup(Path, Consumer)}. */
+    public CompletableFuture<Void> backup(Path directory) {
+        return backup(directory, group -> {});
+    }
+
+    /**
+     * Saves each group of the cluster as {@code NAME.backup}, one after the other, encrypted if this host is. Each file has all writes that were
+     * acknowledged before the call. A replica gets 10 minutes for its snapshot.
+     *
+     * @param progress gets the name of each saved group, on the executor
+     * @return fails with an {@link java.io.UncheckedIOException} that names the groups that were not saved; the others are
+     * @throws IllegalArgumentException if the directory does not exist
+     */
+    public CompletableFuture<Void> backup(Path directory, Consumer<? super String> progress) {
+        Objects.requireNonNull(progress, "progress");
+        if (!Files.isDirectory(directory)) {
+            throw new IllegalArgumentException("there is no directory " + directory);
+        }
+        return host.backup(directory, group -> host.tell(() -> progress.accept(group)));
+    }
+
+    /**
+     * <b>Deletes a group on all hosts,</b> if it exists, and starts it on this one from a backup, with its current properties. Its former hosts
+     * then get replicas again. It needs what {@link #delete} needs, and deletes nothing before the backup is verified and unpacked.
+     *
+     * @param backup unencrypted, or encrypted with a key of this host
+     * @return completes when the restored replica runs. The timeout does not cover the unpacking. After an {@link
+     *     io.balsa.raft.client.OutcomeUnknownException} this host continues by itself, and logs the outcome; a second call would restore again
+     * @throws IllegalStateException if this host has no data directory, or lacks {@link Builder#eachGroup}
+     */
+    public CompletableFuture<Void> restore(String group, Path backup) {
+        GroupsHost.checkName(group);
+        Objects.requireNonNull(backup, "backup");
+        return host.restore(restores -> restores.restore(group, backup));
+    }
+
+    /**
+     * Like {@link #restore}, from this host's own replica: for a group that has lost its majority, after {@link Hosts#abandon}. <b>Acknowledged
+     * writes that this replica lacks are lost,</b> and those at the end of its log take effect even if they were never committed.
+     */
+    public CompletableFuture<Void> recover(String group) {
+        GroupsHost.checkName(group);
+        return host.restore(restores -> restores.recover(group, () -> host.retire(group)));
     }
 
     /** The hosts of the cluster, and the calls that change them. */

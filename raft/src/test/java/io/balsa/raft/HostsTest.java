@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -271,6 +272,60 @@ class HostsTest {
     }
 
     @Test
+    void allGroupsAreSavedAndOneIsRestoredWhileTheHostsRun() throws IOException {
+        RaftGroups n1 = threeHostsWithTea();
+        n1.create("b", List.of("n2")).join();
+        n1.create("down", List.of("n3")).join();
+        propose(replica("n2", "b"), "tea=2").join();
+        replica("n3", "down").close();
+        List<String> saved = new CopyOnWriteArrayList<>();
+        assertThatThrownBy(n1.backup(data, saved::add)::join).hasMessageContaining("group 'down' was not saved");
+        await().untilAsserted(() -> assertThat(saved).containsExactlyInAnyOrder("a", "b"));
+
+        flipBit(data.resolve("a.backup"), (int) Files.size(data.resolve("a.backup")) - 20);
+        assertRejected(n1.restore("a", data.resolve("a.backup")), "is damaged");
+        assertRejected(n1.recover("b"), "has no replica");
+        assertThat(tea("n1", "a")).isEqualTo("1");
+
+        n1.restore("a", data.resolve("b.backup")).join();
+        await().until(() -> replica("n1", "a").status().voters().size() == 3);
+        assertThat(tea("n3", "a")).isEqualTo("2");
+        n1.close();
+        assertRejected(n1.backup(data), "is closed");
+    }
+
+    @Test
+    @Tag("full")
+    void theLastHostRecoversAGroupOnlyOnceTheOthersAreAbandoned() {
+        threeHostsWithTea();
+        assertThat(tea("n1", "a")).isEqualTo("1");
+        close("n2", "n3");
+        assertRejected(open("n1", THREE, HostsTest::shortTimeout).recover("a"), "balsa host abandon");
+        assertRejected(hosts.get("n1").backup(data), "no quorum");
+
+        RaftGroups n1 = open("n1");
+        List.of("n2", "n3").forEach(id -> n1.hosts().abandon(id).join());
+        n1.recover("a").join();
+        assertThat(tea("n1", "a")).isEqualTo("1");
+    }
+
+    @Test
+    @Tag("full")
+    void aHundredGroupsReturnToANewDiskAndAreDeletedAtOnce() throws IOException {
+        RaftGroups n1 = threeHostsWithTea();
+        List<String> groups = IntStream.range(1, 100).mapToObj(number -> "g" + number).toList();
+        groups.stream().map(group -> n1.create(group, THREE)).toList().forEach(CompletableFuture::join);
+        loseDisk("n3");
+        open("n3");
+        n1.hosts().replace("n3", "n3").join();
+        assertThat(hosts.get("n3").list()).hasSize(100);
+
+        groups.stream().map(n1::delete).toList().forEach(CompletableFuture::join);
+        await().until(() -> hosts.values().stream().allMatch(host -> host.list().equals(Set.of("a"))));
+        assertThat(tea("n3", "a")).isEqualTo("1");
+    }
+
+    @Test
     void anInitialMemberStartsAfterAnotherHasStopped() {
         RaftGroups late = open("n3");
         List.of("n1", "n2").forEach(id -> open(id).start("a", Words::new));
@@ -314,6 +369,10 @@ class HostsTest {
             assertRejected(hosts.get(id).join("a"), "has another history");
             assertThat(tea(id, "a")).isEqualTo(id);
         }
+
+        hosts.get("n1").recover("a").join();
+        hosts.get("n2").join("a").join();
+        assertThat(tea("n2", "a")).isEqualTo("n1");
     }
 
     @Test

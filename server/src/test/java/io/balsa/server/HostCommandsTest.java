@@ -210,6 +210,26 @@ class HostCommandsTest {
 
     @Test
     @Tag("full")
+    void javaAndTheCommandLineReadEachOthersBackups() throws IOException {
+        RaftGroups n1 = hosts.get("n1");
+        n1.backup(data).join();
+        String encrypted = data.resolve("a.backup").toString();
+        assertThat(Cli.run("backup", "inspect", encrypted).exitCode()).isNotZero();
+        Path key = Files.writeString(Files.createTempFile(data, "backup", ".key"), KEY);
+        Cli.run("backup", "inspect", encrypted, "--key-file=" + key).succeeded();
+        increment();
+        balsa("backup save --group a " + data.resolve("plain")).succeeded();
+
+        n1.restore("a", Path.of(encrypted)).join();
+        // Before the former hosts have their replicas again.
+        n1.restore("a", data.resolve("plain")).join();
+        n1.recover("a").join();
+        await().until(() -> n1.group("a", Count.class).orElseThrow().status().voters().size() == 3);
+        awaitRestoredOnAll(2);
+    }
+
+    @Test
+    @Tag("full")
     void hostsAreAddedDrainedReplacedAndRemoved() {
         assertThat(balsa("host drain n3").exitCode()).isEqualTo(ExitCode.NOT_APPLIED.code());
         open("n4");

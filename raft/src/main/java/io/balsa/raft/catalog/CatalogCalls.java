@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Creates, moves and deletes groups for one host. A call first asks the peers about the name, and changes nothing until those that it needs
@@ -214,8 +215,25 @@ public final class CatalogCalls {
         });
     }
 
-    /** Deletes a group, creates its successor on this host, and adds the former hosts to that. It waits for as long as that takes. */
-    public CompletableFuture<Void> restore(String group, Restore order) {
+    /** Changes nothing, and succeeds if {@link #restore} could begin. */
+    public CompletableFuture<Void> checkRestore(String group) {
+        return add(new Call("restore", group, Set.of()) {
+            @Override
+            Optional<Incarnation> begin(Incarnation known) {
+                checkTakesReplicas(catalog.self);
+                Name name = catalog.name(group);
+                return Optional.of(known).filter(any -> canStop(name) && known.equals(name.saved.incarnation()));
+            }
+
+            @Override
+            boolean hasSucceeded(Name name) {
+                return true;
+            }
+        });
+    }
+
+    /** Deletes a group, creates its successor on this host, and adds the former hosts to that. It reports each timeout, and keeps waiting. */
+    public CompletableFuture<Void> restore(String group, Restore order, Consumer<RequestException> onTimeout) {
         Incarnation wanted = order.wanted();
         Call call = new Call("restore", group, Set.of()) {
             @Override
@@ -256,7 +274,7 @@ public final class CatalogCalls {
 
             @Override
             void timeOut(Name name) {
-                catalog.host.failed(group, gaveUp(name, "yet"));
+                onTimeout.accept(gaveUp(name, "yet"));
                 ticksLeft = timeoutTicks;
                 begun = null;
             }

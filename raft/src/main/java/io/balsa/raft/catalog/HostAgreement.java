@@ -83,7 +83,12 @@ final class HostAgreement {
 
     /** Whether each host that agrees has sent its names to this one. */
     boolean hasAllNames() {
-        return reporting(report -> report.synced().contains(self)).containsAll(agreeing());
+        return senders().containsAll(agreeing());
+    }
+
+    /** This host, and those that have sent their names to it since they last connected. */
+    Set<NodeId> senders() {
+        return reporting(report -> report.synced().contains(self));
     }
 
     private Set<NodeId> reporting(Predicate<Report> test) {
@@ -100,6 +105,7 @@ final class HostAgreement {
 
     void peersChanged(Set<NodeId> peers) {
         reports.keySet().retainAll(peers);
+        synced.removeIf(name -> !name.equals(self) && !peers.contains(name));
         quietRounds = 0;
     }
 

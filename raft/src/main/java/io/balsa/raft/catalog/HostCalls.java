@@ -336,6 +336,22 @@ public final class HostCalls {
                         : new Evacuation("replace", host, Optional.of(successor), true, progress));
     }
 
+    /** Changes nothing, and waits until a quorum has sent its groups to this host, which may have just started. */
+    public CompletableFuture<Void> awaitGroups() {
+        return start(new Call("list the groups on", catalog.self, (moved, total) -> {}) {
+            @Override
+            boolean begin() {
+                Set<NodeId> senders = catalog.hosts.senders();
+                return require(catalog.isQuorum(senders), catalog.whyNoQuorum(senders));
+            }
+
+            @Override
+            boolean hasSucceeded() {
+                return true;
+            }
+        });
+    }
+
     /** Needs no quorum: the operator vouches that the data directory never runs again. */
     public CompletableFuture<Void> abandon(NodeId name) {
         return start(new Call("abandon", name, (moved, total) -> {}) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -59,17 +60,42 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
  + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
             catalog.names().forEach(name -> name.conflict(catalog.self).ifPresent(problems::add));
             List<Group> groups = catalog.names().stream()
-                    .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE && !name.known.mayBeUnborn())
-                    .map(name -> new Group(
-                            name.group,
-                            name.known.voters().stream().map(NodeId::name).toList(),
-                            name.known.voters().stream()
-                                    .filter(id -> !up.contains(Incarnation.hostOf(id)) || catalog.isLost(name, id))
-                                    .map(NodeId::name)
-                                    .toList()))
+                    .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE)
+                    .map(name -> groupOf(catalog, name, up))
+                    .filter(group -> !group.voters().isEmpty())
                     .toList();
             return new HostsView(catalog.self.value(), hosts, groups, problems);
         }
+    }
+
+    private static Group groupOf(GroupCatalog catalog, Name name, Set<NodeId> up) {
+        // A group from a list acknowledges writes before the catalog has noted its members.
+        List<NodeId> voters = catalog.host.running(name.group)
+                .filter(replica -> name.known.mayBeUnborn())
+                .map(replica -> replica.node().members().voters())
+                .orElse(name.known.voters());
+        return new Group(
+                name.group,
+                voters.stream().map(NodeId::name).toList(),
+                voters.stream()
+                        .filter(id -> !up.contains(Incarnation.hostOf(id)) || catalog.isLost(name, id))
+                        .map(NodeId::name)
+                        .toList());
+    }
+
+    /** Why groups may be missing from this view; empty if none are. */
+    public Optional<String> whyIncomplete() {
+        return 2 * hosts.stream().filter(Host::isUp).count() > hosts.size()
+                ? Optional.empty()
+                : Optional.of("host " + self + " reaches no majority of the hosts, so it may not know all groups");
+    }
+
+    /** The addresses of the running hosts of a group's voters. */
+    public List<String> addressesOf(Group group) {
+        return hosts.stream()
+                .filter(host -> host.isUp() && group.voters().contains(host.name()))
+                .map(Host::address)
+                .toList();
     }
 
     /** Says that a host runs on another data directory than its peers know, and what to do. */

@@ -67,7 +67,7 @@ final class Name {
         return rivals.isEmpty()
                 ? Optional.empty()
                 : Optional.of("group '" + group + "' has another history on " + rivals.keySet()
-                        + "; back up each, and restore the right one with --replace");
+                        + "; to keep one and erase the others, call recover(group) on its host, or see `balsa recover --replace`");
     }
 
     private boolean isRival(CatalogEntry entry) {

@@ -2,14 +2,16 @@ package io.balsa.raft.catalog;
 
 import io.balsa.raft.catalog.Incarnation.Phase;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * The order to replace a group by restored data. The command line leaves it on a stopped host, which carries it out with {@link
+ * The order to replace a group by restored data. It is saved on one host, which carries it out with {@link
  * CatalogCalls#restore}. It names the incarnation that it replaces, so of several such orders on different hosts only one succeeds.
  *
  * @param wanted the next incarnation, whose only initial member has the data
@@ -32,7 +34,13 @@ public record Restore(Incarnation wanted, Configuration former) {
         properties.put(PROPERTY, id.toString());
         return new Restore(
                 new Incarnation(known.number() + 1, Phase.CREATING, first, properties, Configuration.EMPTY, List.of()),
-                known.members());
+                known.hosts().isEmpty() ? Configuration.EMPTY : Configuration.of(votingHosts(known)));
+    }
+
+    /** Including those that are being added, as after an earlier restore. */
+    private static List<NodeId> votingHosts(Incarnation known) {
+        Stream<NodeId> added = known.moves().stream().filter(move -> move.leaving().isEmpty()).map(Move::joining);
+        return Stream.concat(known.voters().stream(), added).map(Incarnation::hostOf).distinct().toList();
     }
 
     /** Whether this replica is the one that starts from the restored data. */

@@ -67,21 +67,14 @@ final class BackupSaveCommand extends OperatorCommand {
         try (HostConnections hosts = new HostConnections(cluster)) {
             view = hosts.best().view();
         }
-        if (2 * view.hosts().stream().filter(HostsView.Host::isUp).count()
-                <= view.hosts().size()) {
-            throw new CommandFailure(
-                    ExitCode.NOT_APPLIED,
-                    "host " + view.self()
-                            + " reaches no majority of the hosts, so it may not know all groups; use --group");
-        }
+        view.whyIncomplete().ifPresent(why -> {
+            throw new CommandFailure(ExitCode.NOT_APPLIED, why + "; use --group");
+        });
         List<String> failed = new ArrayList<>();
         for (HostsView.Group group : view.groups()) {
             cluster.select(
                     group.name(),
-                    view.hosts().stream()
-                            .filter(host -> host.isUp() && group.voters().contains(host.name()))
-                            .map(host -> HostAndPort.parse(host.address()))
-                            .toList());
+                    view.addressesOf(group).stream().map(HostAndPort::parse).toList());
             try {
                 save(file.resolve(group.name() + ".backup"));
             } catch (CommandFailure failure) {

@@ -1,0 +1,82 @@
+package io.balsa.raft.backup;
+
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.network.NettyRaftService;
+import io.balsa.raft.storage.BackupFile;
+import io.balsa.raft.storage.EncryptionKeys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** Saves all groups of a cluster on one of its hosts. Thread-safe. */
+public final class HostBackups implements AutoCloseable {
+    private final BiFunction<HostAndPort, String, NettyRaftService> connector;
+    private final EncryptionKeys keys;
+    private final Set<NettyRaftService> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
+
+    public HostBackups(BiFunction<HostAndPort, String, NettyRaftService> connector, EncryptionKeys keys) {
+        this.connector = connector;
+        this.keys = keys;
+    }
+
+    /** Blocks. A group that fails does not keep the others from being saved. */
+    public void saveAll(HostsView view, Path directory, Consumer<String> onSaved) {
+        List<String> failures = new ArrayList<>();
+        for (HostsView.Group group : view.groups()) {
+            try {
+                save(group.name(), new ArrayList<>(view.addressesOf(group)), directory.resolve(group.name() + ".backup"));
+                onSaved.accept(group.name());
+            } catch (IOException e) {
+                failures.add("group '" + group.name() + "' was not saved: " + e.getMessage());
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new UncheckedIOException(new IOException(String.join("; ", failures)));
+        }
+    }
+
+    /** The leader is asked last, since a snapshot may pause its state. */
+    private void save(String group, List<String> addresses, Path file) throws IOException {
+        if (Files.exists(file) && !BackupFile.isBackup(file)) {
+            throw new IOException(file + " exists and is not a backup");
+        }
+        String reason = "none of its voters runs";
+        int voters = addresses.size();
+        for (int i = 0; i < addresses.size(); i++) {
+            NettyRaftService node = connector.apply(HostAndPort.parse(addresses.get(i)), group);
+            open.add(node);
+            try (node) {
+                if (isClosed) {
+                    throw new IOException("this host is closed");
+                } else if (i < voters && BackupTransfer.status(node).role() == Role.LEADER) {
+                    addresses.add(addresses.get(i));
+                } else {
+                    BackupTransfer.save(node, group, file, keys);
+                    return;
+                }
+            } catch (BackupTransfer.NotSentException e) {
+                reason = e.getMessage();
+            } finally {
+                open.remove(node);
+            }
+        }
+        throw new IOException(reason);
+    }
+
+    /** Fails the backups in flight, and later ones. */
+    @Override
+    public void close() {
+        isClosed = true;
+        open.forEach(NettyRaftService::close);
+    }
+}

@@ -30,7 +30,8 @@ public final class SimulatedGroups {
     static final List<NodeId> IDS =
             Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
 
-    private static final List<NodeId> FIRST = IDS.subList(0, 3);
+    static final List<NodeId> FIRST = IDS.subList(0, 3);
+
     private static final List<String> NAMES = List.of("a", "b");
     private static final long MILLI = 1_000_000;
     private static final long CHAOS_NANOS = 30_000 * MILLI;
@@ -118,7 +119,7 @@ public final class SimulatedGroups {
         world = new World(seed, new Trace(0, Optional.empty()));
         random = world.random("groups");
         lossPercent = random.nextInt(10);
-        // The lists of the first three are never edited, so a majority of theirs and one of all five need not overlap.
+        // The first three begin with their own list, so a majority of theirs and one of all five need not overlap.
         IDS.forEach(id -> hosts.put(id, new SimulatedHost(this, world, id, FIRST.contains(id) ? FIRST : IDS)));
         NAMES.forEach(name -> histories.put(name, new NameHistory(name)));
     }

@@ -85,6 +85,15 @@ final class SimulatedHost {
         }
     }
 
+    /** Once the hosts have agreed, each start lists any of the added ones. */
+    private Set<NodeId> nextList() {
+        return roster.filter(saved -> saved.epoch() > 0).isEmpty()
+                ? listed
+                : SimulatedGroups.IDS.stream()
+                        .filter(host -> host.equals(id) || SimulatedGroups.FIRST.contains(host) || random.nextBoolean())
+                        .collect(Collectors.toSet());
+    }
+
     void crash() {
         server = null;
         writesUntilCrash = 0;
@@ -151,7 +160,7 @@ final class SimulatedHost {
     final class Server implements CatalogHost, VirtualDuty.Host {
         final Map<String, Replica> replicas = new TreeMap<>();
         final GroupCatalog catalog = new GroupCatalog(
-                id, listed, false, true, this, roster, Map.copyOf(entries), List.copyOf(data.keySet()));
+                id, nextList(), false, true, this, roster, Map.copyOf(entries), List.copyOf(data.keySet()));
         final CatalogCalls calls = new CatalogCalls(catalog, Duration.ofSeconds(5));
         final HostCalls hostCalls = new HostCalls(catalog, Duration.ofSeconds(5));
 

@@ -20,6 +20,7 @@ class JarsIT {
     /** Only their own module uses them. */
     private static final Set<String> INTERNAL_PACKAGES = Set.of(
             "io.balsa.lock.partition",
+            "io.balsa.raft.backup",
             "io.balsa.raft.catalog",
             "io.balsa.raft.hosted",
             "io.balsa.statemachine.client",

@@ -159,8 +159,12 @@ final class GroupsHost implements AutoCloseable {
                         settings.dataDirectory().orElseThrow(), parts.keep("log", SharedGroupLogs.open(directory))));
         driver = parts.keep(
                 "catalog", new CatalogDriver(description, identity, eachGroup.isPresent(), this, transports, files));
-        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(BackupTransfer.ANSWER_MILLIS);
-        backups = new HostBackups((address, group) -> new NettyRaftService(address, identity.clusterId(), group, limits, port.tls(), threads), settings.encryption);
+        ServiceConnectionLimits limits =
+                ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(BackupTransfer.ANSWER_MILLIS);
+        backups = new HostBackups(
+                (address, group) ->
+                        new NettyRaftService(address, identity.clusterId(), group, limits, port.tls(), threads),
+                settings.encryption);
         BootstrapConsent consent = new BootstrapConsent(
                 settings,
                 group -> directoryOf(group).filter(Files::exists).isPresent(),
@@ -237,8 +241,10 @@ final class GroupsHost implements AutoCloseable {
     }
 
     CompletableFuture<Void> backup(Path directory, Consumer<String> onSaved) {
-        return onExecutor(driver.hostCalls.awaitGroups()
-                .thenRunAsync(() -> backups.saveAll(HostsView.of(driver.catalog), directory, onSaved), driver::execute));
+        return onExecutor(driver.hostCalls
+                .awaitGroups()
+                .thenRunAsync(
+                        () -> backups.saveAll(HostsView.of(driver.catalog), directory, onSaved), driver::execute));
     }
 
     private CompletableFuture<Void> onExecutor(CompletableFuture<Void> call) {

@@ -296,6 +296,30 @@ class HostsTest {
 
     @Test
     @Tag("full")
+    void aStateOnDiskIsRecoveredAndRestoredUnderItsName() {
+        List<String> both = List.of("n1", "n2");
+        both.forEach(id -> open(id, both, builder -> builder.eachGroup(group -> group.diskState(WordStore::new))));
+        hosts.get("n1").create("a", both).join();
+        addToStore("n1", "tea");
+        hosts.get("n1").backup(data).join();
+        addToStore("n1", "milk");
+
+        hosts.get("n1").recover("a").join();
+        assertThat(addToStore("n2", "salt")).containsExactly("tea", "milk", "salt");
+        hosts.get("n2").restore("a", data.resolve("a.backup")).join();
+        assertThat(addToStore("n1", "rice")).containsExactly("tea", "rice");
+    }
+
+    private List<String> addToStore(String host, String word) {
+        hosts.get(host).join("a").join();
+        RaftGroup<WordStore> replica =
+                hosts.get(host).group("a", WordStore.class).orElseThrow();
+        replica.propose(Words.command(word)).join();
+        return replica.read(store -> List.copyOf(store.words)).join();
+    }
+
+    @Test
+    @Tag("full")
     void theLastHostRecoversAGroupOnlyOnceTheOthersAreAbandoned() {
         threeHostsWithTea();
         assertThat(tea("n1", "a")).isEqualTo("1");
@@ -313,7 +337,8 @@ class HostsTest {
     @Tag("full")
     void aHundredGroupsReturnToANewDiskAndAreDeletedAtOnce() throws IOException {
         RaftGroups n1 = threeHostsWithTea();
-        List<String> groups = IntStream.range(1, 100).mapToObj(number -> "g" + number).toList();
+        List<String> groups =
+                IntStream.range(1, 100).mapToObj(number -> "g" + number).toList();
         groups.stream().map(group -> n1.create(group, THREE)).toList().forEach(CompletableFuture::join);
         loseDisk("n3");
         open("n3");

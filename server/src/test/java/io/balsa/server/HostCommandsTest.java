@@ -224,7 +224,8 @@ class HostCommandsTest {
         // Before the former hosts have their replicas again.
         n1.restore("a", data.resolve("plain")).join();
         n1.recover("a").join();
-        await().until(() -> n1.group("a", Count.class).orElseThrow().status().voters().size() == 3);
+        await().until(() ->
+                n1.group("a", Count.class).orElseThrow().status().voters().size() == 3);
         awaitRestoredOnAll(2);
     }
 

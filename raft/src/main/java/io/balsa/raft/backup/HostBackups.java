@@ -34,7 +34,10 @@ public final class HostBackups implements AutoCloseable {
         List<String> failures = new ArrayList<>();
         for (HostsView.Group group : view.groups()) {
             try {
-                save(group.name(), new ArrayList<>(view.addressesOf(group)), directory.resolve(group.name() + ".backup"));
+                save(
+                        group.name(),
+                        new ArrayList<>(view.addressesOf(group)),
+                        directory.resolve(group.name() + ".backup"));
                 onSaved.accept(group.name());
             } catch (IOException e) {
                 failures.add("group '" + group.name() + "' was not saved: " + e.getMessage());

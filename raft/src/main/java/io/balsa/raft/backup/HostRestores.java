@@ -47,7 +47,13 @@ public final class HostRestores {
     /** The groups that have an order, or whose data is being staged. */
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
-    public HostRestores(NodeSettings settings, GroupFiles files, GroupCatalog catalog, CatalogCalls calls, CatalogHost host, Executor workers) {
+    public HostRestores(
+            NodeSettings settings,
+            GroupFiles files,
+            GroupCatalog catalog,
+            CatalogCalls calls,
+            CatalogHost host,
+            Executor workers) {
         this.settings = settings;
         this.files = files;
         this.catalog = catalog;
@@ -56,7 +62,8 @@ public final class HostRestores {
         this.workers = workers;
         files.restores().forEach((group, bytes) -> {
             Restore order = Restore.decode(bytes);
-            if (files.hasRestored(group) || catalog.replica(group).filter(order::isFor).isPresent()) {
+            if (files.hasRestored(group)
+                    || catalog.replica(group).filter(order::isFor).isPresent()) {
                 inFlight.add(group);
                 carryOut(group, order, new CompletableFuture<>());
             } else {
@@ -103,7 +110,8 @@ public final class HostRestores {
                     .orElseThrow(() -> new IllegalStateException("host " + settings.id + " has no replica of it"));
             DataDirectory.Identity owner = new DataDirectory.Identity(settings.clusterId, replica.value());
             stop.run();
-            try (StoppedGroup former = new StoppedGroup(files.directoryOf(group), owner, settings.encryption, Optional.of(files.logs()))) {
+            try (StoppedGroup former =
+                    new StoppedGroup(files.directoryOf(group), owner, settings.encryption, Optional.of(files.logs()))) {
                 return stage(group, former);
             } catch (RuntimeException e) {
                 CompletableFuture<?> unused = host.start(group);
@@ -114,7 +122,8 @@ public final class HostRestores {
 
     private CompletableFuture<Void> replace(String group, Supplier<Restore> staging) {
         if (!inFlight.add(group)) {
-            return CompletableFuture.failedFuture(new NotAppliedException("group '" + group + "' is being restored already"));
+            return CompletableFuture.failedFuture(
+                    new NotAppliedException("group '" + group + "' is being restored already"));
         }
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<?> unused = calls.checkRestore(group)
@@ -122,8 +131,11 @@ public final class HostRestores {
                 .exceptionally(wrapped -> {
                     inFlight.remove(group);
                     Throwable failure = wrapped.getCause();
-                    result.completeExceptionally(failure instanceof NotAppliedException ? failure
-                            : new NotAppliedException("can't restore group '" + group + "': " + failure.getMessage()));
+                    result.completeExceptionally(
+                            failure instanceof NotAppliedException
+                                    ? failure
+                                    : new NotAppliedException(
+                                            "can't restore group '" + group + "': " + failure.getMessage()));
                     return null;
                 });
         return result;
@@ -133,13 +145,20 @@ public final class HostRestores {
         Path data = settings.dataDirectory().orElseThrow();
         Path target = GroupFiles.restoredIn(data, group);
         NodeId member = catalog.roster().idOf(settings.id);
-        Configuration alone = Configuration.of(Map.of(member, host.addressOf(settings.id).orElseThrow()));
+        Configuration alone =
+                Configuration.of(Map.of(member, host.addressOf(settings.id).orElseThrow()));
         // Made before the copy, so that it can't replace a group that gets this name meanwhile.
         Restore order = Restore.of(GroupFiles.entryIn(data, group), alone, UUID.randomUUID());
         SnapshotMetadata first = GenerationStart.after(former.last(), alone);
         // A rejected order must not find half of this data.
         files.forgetRestore(group);
-        DirectoryOfNewCluster.createOnHost(target, settings.clusterId, member, first, settings.encryption, snapshot -> former.seed(target, first, snapshot));
+        DirectoryOfNewCluster.createOnHost(
+                target,
+                settings.clusterId,
+                member,
+                first,
+                settings.encryption,
+                snapshot -> former.seed(target, first, snapshot));
         GroupFiles.orderRestore(data, group, order.encode());
         return order;
     }

@@ -58,7 +58,8 @@ final class HostAgreement {
                 new Roster.Host(
                         0, 0, Roster.State.ACTIVE, "", host.addressOf(name).orElse(""))));
         // Not saved before it changes, so the list of a host that has met no other can still be corrected.
-        use(withSelf(saved.orElseGet(() -> new Roster(host.disk(), 0, hosts, joins ? Set.of() : Set.of(this.listed), Set.of()))));
+        use(withSelf(saved.orElseGet(
+                () -> new Roster(host.disk(), 0, hosts, joins ? Set.of() : Set.of(this.listed), Set.of()))));
     }
 
     /** Needs no lock. */

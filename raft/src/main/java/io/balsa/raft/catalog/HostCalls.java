@@ -342,7 +342,10 @@ public final class HostCalls {
             @Override
             boolean begin() {
                 Set<NodeId> senders = catalog.hosts.senders();
-                return require(catalog.isQuorum(senders), catalog.whyNoQuorum(senders));
+                // Earlier versions never report that, and neither do hosts with another group under one of the names.
+                boolean hadTime =
+                        ticksLeft <= 1 && HostsView.of(catalog).whyIncomplete().isEmpty();
+                return require(hadTime || catalog.isQuorum(senders), catalog.whyNoQuorum(senders));
             }
 
             @Override

@@ -57,7 +57,7 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
                             name -> problems.add(
                                     "host " + name
                                             + " belongs to another cluster with the same clusterId, and is ignored. Correct the lists;"
- + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
+                                            + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
             catalog.names().forEach(name -> name.conflict(catalog.self).ifPresent(problems::add));
             List<Group> groups = catalog.names().stream()
                     .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE)
@@ -70,7 +70,8 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
 
     private static Group groupOf(GroupCatalog catalog, Name name, Set<NodeId> up) {
         // A group from a list acknowledges writes before the catalog has noted its members.
-        List<NodeId> voters = catalog.host.running(name.group)
+        List<NodeId> voters = catalog.host
+                .running(name.group)
                 .filter(replica -> name.known.mayBeUnborn())
                 .map(replica -> replica.node().members().voters())
                 .orElse(name.known.voters());

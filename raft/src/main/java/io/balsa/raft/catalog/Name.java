@@ -66,8 +66,9 @@ final class Name {
         rivals.values().removeIf(entry -> !isRival(entry));
         return rivals.isEmpty()
                 ? Optional.empty()
-                : Optional.of("group '" + group + "' has another history on " + rivals.keySet()
-                        + "; to keep one and erase the others, call recover(group) on its host, or see `balsa recover --replace`");
+                : Optional.of(
+                        "group '" + group + "' has another history on " + rivals.keySet()
+                                + "; to keep one and erase the others, call recover(group) on its host, or see `balsa recover --replace`");
     }
 
     private boolean isRival(CatalogEntry entry) {

@@ -39,8 +39,12 @@ public record Restore(Incarnation wanted, Configuration former) {
 
     /** Including those that are being added, as after an earlier restore. */
     private static List<NodeId> votingHosts(Incarnation known) {
-        Stream<NodeId> added = known.moves().stream().filter(move -> move.leaving().isEmpty()).map(Move::joining);
-        return Stream.concat(known.voters().stream(), added).map(Incarnation::hostOf).distinct().toList();
+        Stream<NodeId> added =
+                known.moves().stream().filter(move -> move.leaving().isEmpty()).map(Move::joining);
+        return Stream.concat(known.voters().stream(), added)
+                .map(Incarnation::hostOf)
+                .distinct()
+                .toList();
     }
 
     /** Whether this replica is the one that starts from the restored data. */

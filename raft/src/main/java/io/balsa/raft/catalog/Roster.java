@@ -28,8 +28,7 @@ import java.util.stream.Stream;
  * @param views sets of {@linkplain #idOf IDs}. A quorum is a majority of each
  * @param deciders the hosts that had met when they first changed a name or agreed; empty until then
  */
-public record Roster(
-        String origin, long epoch, Map<NodeId, Host> hosts, Set<Set<NodeId>> views, Set<NodeId> deciders) {
+public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set<NodeId>> views, Set<NodeId> deciders) {
     /** Of two concurrent changes, the later state wins. */
     enum State {
         ACTIVE,
@@ -123,7 +122,8 @@ public record Roster(
     /** Whether these hosts overlap each majority of each view. Only the operator can waive the promises of a lost disk. */
     boolean blocksOthers(Set<NodeId> names) {
         Set<NodeId> ids = idsOf(names);
-        return views.stream().allMatch(view -> 2 * count(view, id -> ids.contains(id) || isAbandoned(id)) >= view.size());
+        return views.stream()
+                .allMatch(view -> 2 * count(view, id -> ids.contains(id) || isAbandoned(id)) >= view.size());
     }
 
     private boolean isAbandoned(NodeId id) {

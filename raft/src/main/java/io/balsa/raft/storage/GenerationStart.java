@@ -30,8 +30,7 @@ public final class GenerationStart {
      * @param nowMicros the microseconds since 1970 by the clock of this machine
      * @param random any number, a new one for each cluster
      */
-    public static SnapshotMetadata after(
-            SnapshotMetadata last, Configuration members, long nowMicros, long random) {
+    public static SnapshotMetadata after(SnapshotMetadata last, Configuration members, long nowMicros, long random) {
         long former = Math.max(last.index(), last.term());
         boolean isUsable = nowMicros > Math.max(former, EARLIEST) && nowMicros < LIMIT;
         long first = isUsable ? nowMicros : former + GAP + Math.floorMod(random, GAP);

@@ -240,7 +240,9 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
         synchronized (compaction) {
             journal.atDisk(() -> compaction.purge(0));
             // A purge of large logs is left to purgeSome, which lets the syncs in between.
-            for (int step = 0; step < MAX_COMPACTION_STEPS && compaction.isDue() && !compaction.isInLongPurge(); step++) {
+            for (int step = 0;
+                    step < MAX_COMPACTION_STEPS && compaction.isDue() && !compaction.isInLongPurge();
+                    step++) {
                 journal.atDisk(compaction::step);
             }
         }

@@ -44,14 +44,17 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     }
 
     /** The same on a running host, whose shared log stays open. */
-    public StoppedGroup(Path directory, DataDirectory.Identity owner, EncryptionKeys keys, Optional<SharedGroupLogs> ofHost) {
+    public StoppedGroup(
+            Path directory, DataDirectory.Identity owner, EncryptionKeys keys, Optional<SharedGroupLogs> ofHost) {
         this.isOnRunningHost = ofHost.isPresent();
         this.directory = directory;
         this.owner = owner;
         this.group = nameOf(directory);
         try {
             DataDirectory opened = open(directory, owner, keys);
-            log = group.isEmpty() ? opened.openLog() : opened.openLog(ofHost.orElseGet(() -> openSharedLog(keys)), group);
+            log = group.isEmpty()
+                    ? opened.openLog()
+                    : opened.openLog(ofHost.orElseGet(() -> openSharedLog(keys)), group);
             closers.push(log::close);
             snapshots = opened.openSnapshots();
             closers.push(snapshots::close);
@@ -76,7 +79,9 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     }
 
     private DataDirectory open(Path path, DataDirectory.Identity of, EncryptionKeys keys) {
-        DataDirectory opened = isOnRunningHost ? DataDirectory.openOfGroup(path, of.clusterId(), NodeId.of(of.nodeId())) : DataDirectory.open(path, of.clusterId(), NodeId.of(of.nodeId()));
+        DataDirectory opened = isOnRunningHost
+                ? DataDirectory.openOfGroup(path, of.clusterId(), NodeId.of(of.nodeId()))
+                : DataDirectory.open(path, of.clusterId(), NodeId.of(of.nodeId()));
         closers.push(opened::close);
         return opened.useKeysToRead(keys);
     }

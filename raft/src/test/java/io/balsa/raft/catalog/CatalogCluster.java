@@ -103,10 +103,11 @@ final class CatalogCluster {
         private void tick() {
             for (Name name : catalog.names()) {
                 List<NodeId> initial = name.known.initial().voters();
-                if (name.known.phase() == Incarnation.Phase.ACTIVE && name.known.voters().equals(initial)) {
+                if (name.known.phase() == Incarnation.Phase.ACTIVE
+                        && name.known.voters().equals(initial)) {
                     created.computeIfAbsent(name.group, any -> new HashSet<>()).add(name.known.initial());
-                    name.known = name.known.withMembers(
-                            new Configuration(List.of(NodeId.of("elsewhere")), List.of(), List.of(), initial, Map.of()));
+                    name.known = name.known.withMembers(new Configuration(
+                            List.of(NodeId.of("elsewhere")), List.of(), List.of(), initial, Map.of()));
                 }
             }
             catalog.tick();

@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** However the hosts change, a name belongs to one group, and they keep a quorum. */
 class HostAgreementTest {
-    private static final List<NodeId> IDS =
-            IntStream.rangeClosed(1, 6).mapToObj(number -> NodeId.of("n" + number)).toList();
+    private static final List<NodeId> IDS = IntStream.rangeClosed(1, 6)
+            .mapToObj(number -> NodeId.of("n" + number))
+            .toList();
     private static final List<NodeId> THREE = IDS.subList(0, 3);
 
     private final CatalogCluster cluster = threeHosts(new SplittableRandom(1));
@@ -78,8 +79,9 @@ class HostAgreementTest {
 
     @Test
     @Tag("slow")
+    @Tag("full")
     void noChangesOfHostsAndListsGiveOneNameToTwoGroups() {
-        long seeds = Long.getLong("balsa.hostSeeds", 10);
+        long seeds = Long.getLong("balsa.hostSeeds", 100);
         long groups = 0;
         for (long seed = 1; seed <= seeds; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
@@ -110,10 +112,13 @@ class HostAgreementTest {
             changing.partitioned.clear();
             changing.partitioned.addAll(random.nextBoolean() ? some : List.of());
         } else {
-            if (kind == 32 && changing.hosts.values().stream().allMatch(host -> host.catalog.roster().epoch() > 0)) {
+            if (kind == 32
+                    && changing.hosts.values().stream()
+                            .allMatch(host -> host.catalog.roster().epoch() > 0)) {
                 changing.hosts.remove(id);
             }
-            boolean hasRoster = changing.hosts.containsKey(id) && changing.hosts.get(id).catalog.roster().epoch() > 0;
+            boolean hasRoster = changing.hosts.containsKey(id)
+                    && changing.hosts.get(id).catalog.roster().epoch() > 0;
             changing.start(id, hasRoster ? some : THREE, true);
         }
         return CompletableFuture.completedFuture(null);

@@ -44,7 +44,8 @@ final class BackupDownload {
     BackupFile to(Path file) throws IOException {
         // The connection's own timeout comes after those of bounded().
         ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
-                .withRequestTimeoutMillis(BackupTransfer.ANSWER_MILLIS + cluster.timeout().toMillis())
+                .withRequestTimeoutMillis(
+                        BackupTransfer.ANSWER_MILLIS + cluster.timeout().toMillis())
                 .withConnectTimeoutMillis(cluster.timeout().toMillis());
         List<String> reasons = new ArrayList<>();
         try (NetworkThreads threads = NetworkThreads.create("backup", 1)) {
@@ -86,8 +87,9 @@ final class BackupDownload {
     private RaftService bounded(NettyRaftService node) {
         return request -> {
             boolean isStatus = request instanceof ClientRequest.Status;
-            Duration timeout =
-                    isStatus || cluster.hasOwnTimeout() ? cluster.timeout() : Duration.ofMillis(BackupTransfer.ANSWER_MILLIS);
+            Duration timeout = isStatus || cluster.hasOwnTimeout()
+                    ? cluster.timeout()
+                    : Duration.ofMillis(BackupTransfer.ANSWER_MILLIS);
             CompletableFuture<ClientResponse> response = node.submit(request);
             if (isStatus || cluster.isOfApplication()) {
                 boolean isFirst = request.equals(ClientRequest.SnapshotPart.FIRST);

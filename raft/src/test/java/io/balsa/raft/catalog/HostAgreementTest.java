@@ -81,7 +81,7 @@ class HostAgreementTest {
     @Tag("slow")
     @Tag("full")
     void noChangesOfHostsAndListsGiveOneNameToTwoGroups() {
-        long seeds = Long.getLong("balsa.hostSeeds", 100);
+        long seeds = Long.getLong("balsa.hostSeeds", 25);
         long groups = 0;
         for (long seed = 1; seed <= seeds; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

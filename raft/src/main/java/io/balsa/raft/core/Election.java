@@ -72,9 +72,6 @@ final class Election {
         if (server.term() == 0 && turn > 0) {
             long early = turn * server.options.electionTimeoutMillis() / FOUNDERS_TURNS + priorityDelayMillis();
             timeoutMillis = Math.max(1, Math.min(timeoutMillis, early));
-        } else if (!leaderHeard
-                && List.of(server.self).equals(server.configuration().allVoters())) {
-            timeoutMillis = 1; // As at its start, which was only delayed.
         }
     }
 

@@ -19,7 +19,6 @@ import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import io.balsa.raft.verify.LocalReplica;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -51,9 +50,6 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     private Optional<HostHeartbeats.Replica> heartbeats = Optional.empty();
     private Executor hardStateThreads = Runnable::run;
     private String groupName = "";
-
-    /** Present if the last snapshot began like that of a {@link ReplicatedState}. */
-    private Optional<ReplicatedStateMachine.Header> header = Optional.empty();
 
     /** @param name the member in messages */
     GroupMachine(
@@ -157,22 +153,6 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     @Override
     public void restored(SnapshotMetadata snapshot) {
         disk.ifPresent(store -> store.restored(snapshot));
-        if (header.filter(found -> found.timeMillis() == snapshot.timeMillis()).isPresent()) {
-            checkKind(snapshot.index());
-        }
-    }
-
-    /** A {@link StateMachine} may take any bytes for its snapshot. One that has understood those of a {@link ReplicatedState} knows their index. */
-    private void checkKind(long index) {
-        if (header.filter(found -> found.index() == index).isPresent() && replica.hasOwnQueries()) {
-            try (Snapshot cut = machine.cutSnapshot()) {
-                if (cut.index() != index) {
-                    throw new StorageException(
-                            name + ": the snapshot at index " + index
-                                    + " is that of a ReplicatedState, and this StateMachine has not read its index from it; give all members the same kind of state");
-                }
-            }
-        }
     }
 
     @Override
@@ -197,15 +177,13 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             restoreState(input);
         } else {
             // Clients of a former generation may be ahead of their sessions, and must open new ones.
-            FormerLog.restore(input, this::restoreState, this::checkKind, this::apply, sessions::clear);
+            FormerLog.restore(input, this::restoreState, this::apply, sessions::clear);
         }
     }
 
     /** The node takes an {@link IOException} for a corrupt snapshot. One of the application must not look like that. */
     private void restoreState(InputStream input) throws IOException {
-        BufferedInputStream state = new BufferedInputStream(disk.isPresent() ? input : sessions.restore(input));
-        header = ReplicatedStateMachine.peekHeader(state);
-        WatchedInput watched = new WatchedInput(state);
+        WatchedInput watched = new WatchedInput(disk.isPresent() ? input : sessions.restore(input));
         try {
             machine.restore(watched);
         } catch (IOException failure) {

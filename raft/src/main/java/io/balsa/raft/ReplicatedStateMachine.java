@@ -12,13 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -111,19 +109,6 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             output.writeLong(cutMillis);
             view.writeState(output);
         };
-    }
-
-    record Header(long index, long timeMillis) {}
-
-    /** The header of such a snapshot; empty if the stream begins otherwise. Consumes nothing. */
-    static Optional<Header> peekHeader(BufferedInputStream snapshot) throws IOException {
-        int length = Integer.BYTES + 2 * Long.BYTES;
-        snapshot.mark(length);
-        ByteBuffer header = ByteBuffer.wrap(snapshot.readNBytes(length));
-        snapshot.reset();
-        return header.remaining() == length && header.getInt() == FORMAT
-                ? Optional.of(new Header(header.getLong(), header.getLong()))
-                : Optional.empty();
     }
 
     /** Restores a snapshot as a test, before the commands that it covers are deleted from the log. */

@@ -10,18 +10,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.core.NodeId;
-import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.network.CapturedWarnings;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
-import io.balsa.raft.storage.DirectoryOfNewCluster;
-import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.StateKind;
 import io.balsa.raft.storage.StoppedGroup;
-import io.balsa.raft.storage.StoppedNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -237,45 +232,6 @@ class StateKindsTest extends GroupFixture {
             assertThat(other.status().lastApplied()).isZero();
         }
         assertWhole(start(members.builder("n2", data).join(), ofLeader));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"earlier version", "recovery", "transfer"})
-    void aMachineThatTakesAnyBytesGetsNoSnapshotOfAReplicatedState(String way) throws Exception {
-        history = History.COMPACTED;
-        write(REPLICATED_STATE);
-        RaftGroup.Builder<Void> builder = members.builder("n1", data);
-        if (way.equals("transfer")) {
-            RaftGroup<?> leader = start(REPLICATED_STATE);
-            members.addresses.putAll(new Members("n2").addresses);
-            builder = members.builder("n2", data).join();
-            try (RaftGroup<?> other = start(builder, STATE_MACHINE)) {
-                get(leader.changeMembers(new MembershipChange.AddLearner(other.id(), members.addresses.get("n2"))));
-                assertThatThrownBy(() -> get(other.halted())).hasMessageContaining("is that of a ReplicatedState");
-            }
-        } else if (way.equals("recovery")) {
-            Path from = data.resolve("n1");
-            Path to = data.resolve("recovered");
-            try (StoppedGroup former =
-                    new StoppedGroup(from, StoppedNode.ownerOf(from).orElseThrow(), EncryptionKeys.NONE)) {
-                SnapshotMetadata first = new SnapshotMetadata(
-                        1000, 1000, former.last().timeMillis(), former.last().configuration());
-                DirectoryOfNewCluster.create(
-                        to,
-                        "new",
-                        NodeId.of("n1"),
-                        first,
-                        EncryptionKeys.NONE,
-                        output -> former.seed(to, first, output));
-            }
-            builder.clusterId("new").dataDirectory(to);
-        } else {
-            Files.delete(record());
-        }
-
-        assertThatThrownBy(builder.stateMachine(new Lines())::start)
-                .hasMessageContaining("is that of a ReplicatedState");
-        assertWhole(start(builder, REPLICATED_STATE));
     }
 
     @Test

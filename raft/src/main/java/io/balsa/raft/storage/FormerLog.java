@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * The first snapshot of a restored group. Only the application can read its state, so the tool can't bring that to the index at which the
@@ -77,15 +76,9 @@ public final class FormerLog {
     /**
      * Restores a state in memory from a snapshot of any kind.
      *
-     * @param restored gets the index of each former snapshot, before the entries that follow it
      * @param endGeneration called after the last entry of each former generation
      */
-    public static void restore(
-            InputStream snapshot,
-            Restorer machine,
-            LongConsumer restored,
-            Consumer<LogEntry> apply,
-            Runnable endGeneration)
+    public static void restore(InputStream snapshot, Restorer machine, Consumer<LogEntry> apply, Runnable endGeneration)
             throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(snapshot);
         if (!beginsAt(buffered)) {
@@ -96,12 +89,7 @@ public final class FormerLog {
         if (!former.storeOwner.isEmpty()) {
             throw new StorageException("the restored data is that of a DiskState; start this member with one");
         }
-        former.replay(
-                inner -> {
-                    restore(inner, machine, restored, apply, endGeneration);
-                    restored.accept(former.snapshotIndex);
-                },
-                entries -> entries.forEach(apply));
+        former.replay(inner -> restore(inner, machine, apply, endGeneration), entries -> entries.forEach(apply));
         endGeneration.run();
     }
 

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static io.balsa.raft.Words.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.Verifiable;
@@ -106,6 +107,49 @@ class StoreRulesTest extends GroupFixture {
             assertThat(wordsOf(group)).containsExactly("tea");
         }
         assertThat(state(last + "/words")).hasSize(bytes + 1L);
+    }
+
+    @Test
+    void aStoreBehindASymbolicLinkRestartsInItsPlace() throws Exception {
+        start(builder().join()).close();
+        Path volume = Files.createDirectory(data.resolve("volume"));
+        Files.createSymbolicLink(state("store"), Files.move(state("store"), volume.resolve("store")));
+
+        assertRestartsAfterACrash();
+        assertThat(state("store")).isSymbolicLink();
+        assertThat(volume.toFile().list()).containsExactly("store");
+    }
+
+    @Test
+    void aStoreThatIsAMountPointRestartsInItsPlace() throws Exception {
+        start(builder().join()).close();
+        String store = state("store").toString();
+        assumeTrue(run("mount", "-t", "tmpfs", "tmpfs", store), "only root can mount a file system");
+        try {
+            assertRestartsAfterACrash();
+        } finally {
+            assertThat(run("umount", store)).isTrue();
+        }
+    }
+
+    private static boolean run(String... command) throws InterruptedException {
+        try {
+            return new ProcessBuilder(command).start().waitFor() == 0;
+        } catch (IOException notInstalled) {
+            return false;
+        }
+    }
+
+    private void assertRestartsAfterACrash() throws Exception {
+        byte[] whileOpen;
+        try (RaftGroup<Database> group = start(builder())) {
+            get(group.propose(command("tea")));
+            whileOpen = Files.readAllBytes(state("began-empty"));
+        }
+        Files.write(state("began-empty"), whileOpen);
+        try (RaftGroup<Database> group = start(builder())) {
+            assertThat(wordsOf(group)).containsExactly("tea");
+        }
     }
 
     @Test

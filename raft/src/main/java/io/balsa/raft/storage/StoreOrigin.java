@@ -92,23 +92,40 @@ enum StoreOrigin {
         return ByteBuffer.allocate(Long.BYTES).putLong(checksum.getValue()).array();
     }
 
-    /** Empties a closed store, and keeps its files beside it. Small ones share a name, so that a crash loop does not fill the disk. */
+    /**
+     * Empties a closed store, and keeps its files beside it. Small ones share a name, so that a crash loop does not fill the disk. Only a rename
+     * is safe against a crash, so a mount point or a symbolic link keeps its files.
+     */
     static void setAside(StoreDirectory directory) throws IOException {
-        Path store = directory.store().toRealPath();
+        Path store = directory.store();
         int number = StoreDirectory.sizeOf(store) > MAX_EMPTY_BYTES ? 1 : 0;
         while (number > 0 && Files.exists(aside(store, number))) {
             number++;
         }
         Path aside = aside(store, number);
-        StoreDirectory.delete(aside);
-        Files.move(store, aside, StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.createDirectories(store);
-        directory.syncer().forceDirectory(store.getParent());
+        boolean isMoved = !Files.isSymbolicLink(store) && tryToMove(store, aside);
+        if (isMoved) {
+            PrivateFiles.createDirectories(store);
+            directory.syncer().forceDirectory(store.getParent());
+        }
         LOG.warn(
-                "the store in {} has no position, as after a crash before its first sync, so it is rebuilt from the log. Its"
-                        + " files are in {}, which you may delete. If you have copied them there, use 'balsa data import' instead",
+                "the store in {} has no position, as after a crash before its first sync, so it is rebuilt from the log. {}."
+                        + " If you have copied data there, use 'balsa data import' instead",
                 store,
-                aside);
+                isMoved
+                        ? "Its files are in " + aside + ", which you may delete"
+                        : "It can't be moved aside, so it keeps its files, which must hold no data");
+    }
+
+    private static boolean tryToMove(Path store, Path aside) {
+        try {
+            StoreDirectory.delete(aside);
+            Files.move(store, aside, StandardCopyOption.ATOMIC_MOVE);
+            return true;
+        } catch (IOException e) {
+            LOG.debug("can't move {} to {}", store, aside, e);
+            return false;
+        }
     }
 
     private static Path aside(Path store, int number) {

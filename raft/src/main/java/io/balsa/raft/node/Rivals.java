@@ -1,17 +1,21 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.threads.Task;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +25,11 @@ import java.util.function.Supplier;
  * Keeps a server apart from its rivals: servers whose group has the same name and another history, as when one backup is restored on several
  * hosts. Raft would take the later restore for a later leader, and overwrite the other log. Thread-safe.
  *
- * <p>Every server drops a rival's messages. The only voter of a group also stops serving, since only the operator knows which history counts.
- * A group that has grown keeps running. As a task, this class asks the peers of a restored only voter whether they are rivals.
+ * <p>Every server drops a rival's messages, and a leader does not add it. The only voter of a group also stops serving, since only the operator
+ * knows which history counts. A group that has grown keeps running. As a task, this class asks the peers of a restored only voter whether they are rivals.
  *
  * <pre>
- * report   magic 4 "Rivl" | is a question 1 | the sender votes in a group in which the receiver does not 1
+ * report   magic 4 "Rivl" | is a question 1 | the sender {@link #votesWithout} the receiver 1
  * </pre>
  */
 final class Rivals implements Task {
@@ -48,6 +52,7 @@ final class Rivals implements Task {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long EXPIRY_NANOS = 3 * PERIOD_NANOS;
 
     private final NodeDescription node;
     private final String group;
@@ -60,7 +65,9 @@ final class Rivals implements Task {
     private final Set<String> rivals = new TreeSet<>();
 
     private final Set<NodeId> awaited = new TreeSet<>();
-    private final Set<NodeId> logged = new TreeSet<>();
+
+    /** When each rival was last heard, unless this server is the only voter. */
+    private final Map<NodeId, Long> heardNanos = new TreeMap<>();
 
     // Used by the task.
     private long startNanos;
@@ -99,7 +106,7 @@ final class Rivals implements Task {
     boolean admits(Message message) {
         RaftDriver.Observed own = state.get();
         boolean isOfLeader = message instanceof Message.AppendEntries || message instanceof Message.InstallSnapshot;
-        if (isOfOtherGeneration(message.term(), own)) {
+        if (isOfOtherGeneration(message, own)) {
             if (isOfLeader) {
                 note(message.from(), true);
             }
@@ -115,11 +122,29 @@ final class Rivals implements Task {
         return true;
     }
 
-    /** A log with at most one entry holds no command: its server joins, or waits for a restored state. */
-    private static boolean isOfOtherGeneration(long term, RaftDriver.Observed own) {
-        return Math.abs(term - own.term()) > MAX_MISSED_TERMS
-                && Math.max(term, own.term()) >= MIN_RESTORED_TERM
+    /**
+     * A rival never catches up, so it never becomes a voter: a member that was away for any number of terms learns the current one from its
+     * voters. A log with at most one entry holds no command: its server joins, or waits for a restored state.
+     */
+    private static boolean isOfOtherGeneration(Message message, RaftDriver.Observed own) {
+        return Math.abs(message.term() - own.term()) > MAX_MISSED_TERMS
+                && Math.max(message.term(), own.term()) >= MIN_RESTORED_TERM
+                && !own.configuration().isVoter(message.from())
                 && own.lastIndex() > 1;
+    }
+
+    /** The rejection of a request to add a running rival; empty for all others. */
+    synchronized Optional<ClientResponse> reject(ClientRequest request) {
+        if (request instanceof ClientRequest.ChangeMembership change
+                && change.change() instanceof MembershipChange.AddLearner add
+                && heardNanos.containsKey(add.id())
+                && node.clock.nanoTime() - heardNanos.get(add.id()) < EXPIRY_NANOS) {
+            return Optional.of(new ClientResponse.Refused(
+                    false,
+                    "node " + add.id() + " has another history of " + subject()
+                            + ", and joins only without that data"));
+        }
+        return Optional.empty();
     }
 
     void connected(NodeId peer) {
@@ -131,27 +156,33 @@ final class Rivals implements Task {
         if (report.length < REPORT_BYTES || ByteBuffer.wrap(report).getInt() != MAGIC) {
             return false;
         }
-        RaftDriver.Observed own = state.get();
-        if (isOnlyVoter(own)) {
-            // In one history, each earlier voter has been removed, and each later one began beside this server.
-            note(peer, report[5] != 0 && !hasName(own.configuration().removed(), peer));
-        }
+        note(peer, report[5] != 0 && votesWithout(peer));
         if (report[4] != 0) {
             send(peer, false);
         }
         return true;
     }
 
-    private void send(NodeId peer, boolean isQuestion) {
+    /**
+     * Whether this server is a voter, and the peer neither is one nor was removed. In one history, that never holds in both directions.
+     * A promotion counts only after the joint configuration, which may still be overwritten.
+     */
+    private boolean votesWithout(NodeId peer) {
         RaftDriver.Observed own = state.get();
-        List<NodeId> voters = own.configuration().allVoters();
-        boolean votesWithoutPeer = own.lastIndex() > 0 && voters.contains(node.id) && !hasName(voters, peer);
+        Configuration members = own.configuration();
+        return own.lastIndex() > 0
+                && (members.isJoint() ? members.outgoingVoters() : members.voters()).contains(node.id)
+                && !hasName(members.allVoters(), peer)
+                && !hasName(members.removed(), peer);
+    }
+
+    private void send(NodeId peer, boolean isQuestion) {
         node.transport.sendReport(
                 peer,
                 ByteBuffer.allocate(REPORT_BYTES)
                         .putInt(MAGIC)
                         .put((byte) (isQuestion ? 1 : 0))
-                        .put((byte) (votesWithoutPeer ? 1 : 0))
+                        .put((byte) (votesWithout(peer) ? 1 : 0))
                         .array());
     }
 
@@ -165,9 +196,9 @@ final class Rivals implements Task {
             if (awaited.removeIf(id -> id.name().equals(peer.name())) || isNews) {
                 publish();
             }
-        } else if (isRival && logged.add(peer)) {
+        } else if (isRival && heardNanos.put(peer, node.clock.nanoTime()) == null) {
             LOG.warn(
-                    "node {} ignores node {}, which leads another history of {}; stop the nodes of one history",
+                    "node {} ignores node {}, which has another history of {}; stop the nodes of one history",
                     node.id,
                     peer,
                     subject());
@@ -190,7 +221,8 @@ final class Rivals implements Task {
                         + (group.isEmpty()
                                 ? "To keep this history, stop those nodes and restart this one. To give it up, move this node's data aside, start it so that it joins, and add it: "
                                         + node.memberCommands.add(node.id, node.transport.addressOf(node.id))
-                                : "Keep one history under a new name, with 'balsa recover --group' on one host, and then delete this group"));
+                                : "To keep one history and erase the others, stop its host, and run there: balsa recover --group "
+                                        + group + " --replace"));
     }
 
     @Override

@@ -184,6 +184,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         ClientRequest resolved = names.resolve(request);
         return names.refuse(request)
                 .or(() -> AddressCheck.refuse(id, resolved, members, description.transport))
+                .or(() -> machinery.rivals.reject(resolved))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> machinery.admission.administer(resolved, observed.term()));
     }

@@ -110,7 +110,7 @@ public interface Transport extends AutoCloseable {
          */
         boolean onMessage(Message message);
 
-        /** A report of {@link Transport#sendReport} has arrived. */
+        /** A report of {@link Transport#sendReport} has arrived. Unlike the other methods, this one may send a report in response. */
         default void onReport(NodeId peer, byte[] report) {}
 
         /** A message can't be sent because its content was damaged in this server's memory. The server must halt. */

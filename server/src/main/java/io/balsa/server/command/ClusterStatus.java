@@ -4,6 +4,7 @@ import io.balsa.cap.CapService;
 import io.balsa.cap.CapState;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.client.AccessDeniedException;
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.network.ClientCluster;
@@ -397,11 +398,13 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         }
     }
 
+    /** A promotion counts only after the joint configuration, which may still be overwritten. */
     private static boolean votesWithout(NodeStatus status, NodeId other) {
+        Configuration members = status.configuration();
         return status.lastIndex() > 0
-                && status.configuration().isVoter(status.id())
-                && !status.configuration().isVoter(other)
-                && !status.configuration().removed().contains(other);
+                && (members.isJoint() ? members.outgoingVoters() : members.voters()).contains(status.id())
+                && !members.isVoter(other)
+                && !members.removed().contains(other);
     }
 
     private static String names(Collection<NodeId> ids) {

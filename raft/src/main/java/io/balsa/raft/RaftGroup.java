@@ -28,6 +28,8 @@ import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.GroupLayout;
+import io.balsa.raft.storage.ImportedStore;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -420,6 +422,24 @@ public final class RaftGroup<M> implements AutoCloseable {
         public <N extends DiskState> Builder<N> diskState(DiskState.Opener<N> opener) {
             Objects.requireNonNull(opener, "opener");
             return with(() -> Replica.onDisk(opener, this, ONLY_GROUP, settings.dataDirectory()));
+        }
+
+        /**
+         * Creates the {@link #dataDirectory} of a new group's first member from a closed database, as {@code balsa data import} does. It copies the
+         * files on the calling thread. Call it once, on one member, after all other settings and before {@link #start}; the other members then join.
+         *
+         * @param database the directory that the {@link #diskState} opens; it is not modified
+         * @throws IllegalArgumentException if that has no files, or a setting is wrong
+         * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is not empty, or the copy fails
+         */
+        public void importStore(Path database) {
+            String address = settings.checkedMembers().get(id).toString();
+            Path target = settings.dataDirectory()
+                    .filter(any -> !settings.joining)
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "an import begins a new group on disk; remove join() and inMemory() from node '" + id
+                                    + "'"));
+            ImportedStore.createMember(database, target, settings.clusterId, id, address, settings.encryption);
         }
 
         /**

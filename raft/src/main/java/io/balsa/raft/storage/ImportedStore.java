@@ -40,6 +40,14 @@ public final class ImportedStore implements FormerGroup {
         }
     }
 
+    /** Creates the data directory of the only member of a new group, which is not on a host of many. */
+    public static void createMember(
+            Path source, Path target, String clusterId, NodeId id, String address, EncryptionKeys keys) {
+        ImportedStore store = new ImportedStore(source, target);
+        SnapshotMetadata first = GenerationStart.after(store.last(), Configuration.of(Map.of(id, address)));
+        DirectoryOfNewCluster.create(target, clusterId, id, first, keys, output -> store.seed(target, first, output));
+    }
+
     private static Path canonical(Path path) {
         try {
             return path.toFile().getCanonicalFile().toPath();

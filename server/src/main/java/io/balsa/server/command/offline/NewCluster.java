@@ -98,6 +98,7 @@ final class NewCluster {
     /**
      * Checks the configuration against the former cluster.
      *
+     * @param formerClusterId empty for an import
      * @param formerGroup empty unless the data is from a host of many groups
      * @throws CommandFailure if the new cluster would not be a new one
      */
@@ -121,7 +122,7 @@ final class NewCluster {
                             + (group.isEmpty() ? "" : "; or give the group a new name with --group, or add --replace"));
         }
         if (!group.isEmpty()) {
-            requireHost();
+            requireHost(!formerClusterId.isEmpty());
         }
         try {
             DirectoryOfNewCluster.requireEmpty(directory());
@@ -131,7 +132,7 @@ final class NewCluster {
     }
 
     /** The host may have other groups already. */
-    private void requireHost() {
+    private void requireHost(boolean offersReplace) {
         Path host = config.dataDirectory();
         DataDirectory.Identity wanted =
                 new DataDirectory.Identity(config.clusterId(), config.nodeId().value());
@@ -147,7 +148,7 @@ final class NewCluster {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "--group: cluster '" + config.clusterId() + "' has or had a group '" + group
-                            + "'; choose a new name, or add --replace");
+                            + "'; choose a new name" + (offersReplace ? ", or add --replace" : ""));
         }
     }
 
@@ -241,7 +242,10 @@ final class NewCluster {
             return List.of(
                     "The data waits in " + directory() + ".",
                     "At its next start, host " + config.nodeId() + " makes it group '" + group
-                            + "', and all hosts erase their replicas of that name. To cancel, delete that directory before.");
+                            + (replaces
+                                    ? "', and all hosts erase their replicas of that name"
+                                    : "', unless the name is taken")
+                            + ". To cancel, delete that directory before.");
         }
         String options = " --cluster " + config.self().endpoint() + (group.isEmpty() ? "" : " --group " + group);
         return List.of(

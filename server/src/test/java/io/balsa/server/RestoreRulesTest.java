@@ -218,6 +218,36 @@ class RestoreRulesTest {
     }
 
     @Test
+    void aProgramImportsOnceAndOnlyAsTheFirstMember() {
+        RaftGroup.Builder<Store> builder = member("shop", "n1", List.of("n1"));
+        builder.importStore(path("db"));
+
+        assertThatThrownBy(() -> builder.importStore(path("db"))).hasMessageContaining("is not empty");
+        assertThatThrownBy(() -> member("shop", "n2", IDS).join().importStore(path("db")))
+                .hasMessageContaining("remove join()");
+        assertThat(path("n2")).doesNotExist();
+        assertThat(add(keep(builder.start()), "milk")).isEqualTo("tea milk");
+    }
+
+    @Tag("full")
+    @Test
+    void theListAddsAnEmptyNodeToAnImportedGroupButNoRival() {
+        List<RaftGroup.Builder<Store>> builders = IDS.stream()
+                .map(id -> member("shop", id, IDS).followMemberList())
+                .toList();
+        builders.get(0).importStore(path("db"));
+        RaftGroup<Store> first = keep(builders.get(0).start());
+        RaftGroup<Store> second = keep(builders.get(1).start());
+        Awaitility.await().until(() -> first.status().configuration().isVoter(second.id()));
+
+        builders.get(2).importStore(path("db"));
+        awaitExclusion(keep(builders.get(2).start())::status, "has another history");
+
+        assertThat(add(second, "milk")).isEqualTo("tea milk");
+        assertThat(first.status().configuration().members()).hasSize(2);
+    }
+
+    @Test
     void theStoreOfAGroupIsImportedOnlyUnderAnotherName() throws Exception {
         imported("n1").close();
         make("shop", "n2", "data import --from", "n1/state/store").succeeded();
@@ -264,7 +294,9 @@ class RestoreRulesTest {
     })
     void aWrongOrderChangesNothing(String cluster, String id, String command, String source, String why)
             throws Exception {
-        add(imported("n1"), "milk");
+        RaftGroup.Builder<Store> alone = member("shop", "n1", List.of("n1"));
+        alone.importStore(path("db"));
+        add(keep(alone.start()), "milk");
         closeAll();
 
         Cli.Result result = make(cluster, id, command, source);
@@ -272,7 +304,7 @@ class RestoreRulesTest {
         assertThat(result.err()).contains(why);
         assertThat(result.exitCode()).isNotZero();
         assertThat(path("n2")).doesNotExist();
-        assertThat(add(start("n1"), "salt")).isEqualTo("tea milk salt");
+        assertThat(add(keep(alone.start()), "salt")).isEqualTo("tea milk salt");
     }
 
     @Test
@@ -323,6 +355,8 @@ class RestoreRulesTest {
         awaitExclusion(imported("n3")::status, "has another history");
 
         assertThat(add(first, "milk")).isEqualTo("tea milk");
+        assertThat(balsa("member add n3 " + address("n3"), "n1").err()).contains("n3 has another history");
+        assertThat(first.status().configuration().learners()).isEmpty();
         assertThat(balsa("status", "n1", "n3").exitCode()).isEqualTo(ExitCode.SEVERAL_CLUSTERS.code());
     }
 
@@ -368,16 +402,68 @@ class RestoreRulesTest {
                 .contains("in use");
 
         closeAll();
-        make("shop", "n1", "recover --yes --group=teas-2 --from", "n1/group-teas")
-                .succeeded();
+        make("shop", "n1", "recover --yes --group=teas --replace --from", "n1").succeeded();
         RaftGroups second = IDS.stream().map(this::host).toList().get(1);
-        second.delete("teas").join();
-        second.join("teas-2").join();
-        assertThat(add(second.group("teas-2", Store.class).orElseThrow(), "salt"))
-                .isEqualTo("tea milk salt");
+        Awaitility.await().until(() -> !Files.exists(path("n1/restores/teas.group")));
+        second.join("teas").join();
+        assertThat(add(second.group("teas", Store.class).orElseThrow(), "salt")).isEqualTo("tea milk salt");
+    }
+
+    @Tag("full")
+    @Test
+    void hostsThatHaveServedApartKeepTheirWritesThroughAJoin() throws Exception {
+        for (String id : IDS) {
+            make("shop", id, "data import --group=teas --from", "db").succeeded();
+            add(host(id).group("teas", Store.class).orElseThrow(), id);
+            closeAll();
+        }
+
+        for (RaftGroups host : IDS.stream().map(this::host).toList()) {
+            awaitExclusion(host.group("teas", Store.class).orElseThrow()::status, "has another history");
+            assertThatThrownBy(host.join("teas")::join).hasMessageContaining("has another history");
+        }
+
+        for (String id : IDS) {
+            closeAll();
+            assertThat(add(host(id).group("teas", Store.class).orElseThrow(), "milk"))
+                    .isEqualTo("tea " + id + " milk");
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void aReplacedHostImportsOnlyUnderAnUnusedName() throws Exception {
+        List<RaftGroups> hosts = IDS.stream().map(this::host).toList();
+        hosts.get(0).create("known", IDS).join();
+        hosts.get(2).close();
+        StoreDirectory.delete(path("n3"));
+        try (RaftGroups replaced = host("n3")) {
+            balsa("host replace n3", "n1").succeeded();
+            assertThat(replaced.list()).contains("known");
+        }
+        hosts.get(0).create("missed", List.of("n1", "n2")).join();
+        RaftGroup<Store> missed = hosts.get(0).group("missed", Store.class).orElseThrow();
+        add(missed, "rice");
+
+        assertThat(make("shop", "n3", "data import --group=known --from", "db").err())
+                .contains("choose a new name")
+                .doesNotContain("--replace");
+        for (String name : List.of("missed", "teas")) {
+            assertThat(make("shop", "n3", "data import --group=" + name + " --from", "db")
+                            .succeeded())
+                    .contains("unless the name is taken");
+        }
+        host("n3");
+        Awaitility.await().until(() -> !Files.exists(path("n3/restores/teas.group")));
+        hosts.get(0).join("teas").join();
+
+        assertThat(add(hosts.get(0).group("teas", Store.class).orElseThrow(), "milk"))
+                .isEqualTo("tea milk");
+        assertThat(add(missed, "salt")).isEqualTo(" rice salt");
     }
 
     /** The member n1 gets the older copy, and n2 the same one, a newer one, or none. */
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"older", "newer", "none"})
     void membersRunOnlyOnTheSameCopyOfADataDirectory(String copyForSecond) throws Exception {

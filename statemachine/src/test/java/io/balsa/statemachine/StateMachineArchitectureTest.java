@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.balsa.raft.storage.GenerationStart;
 import io.balsa.statemachine.access.Secrets;
 import java.io.PrintStream;
 import java.time.Clock;
@@ -48,6 +49,8 @@ class StateMachineArchitectureTest {
                             "java.util.stream",
                             "java.util.zip",
                             "java.lang.runtime")
+                    // The released FormerState.beginning forwards to its pure function.
+                    .or(type(GenerationStart.class))
                     .or(type(CompletableFuture.class)));
 
     @ArchTest

@@ -78,12 +78,17 @@ class MembershipRulesTest extends GroupFixture {
     }
 
     @Test
-    void aNodeWithAClusterOfItsOwnIsNotAdded() throws Exception {
+    void twoClustersAddNeitherEachOtherNorTheSameNode() throws Exception {
         runAlone(1, "tea=3");
         runAlone(2, "tea=4");
-        RaftGroup<Words> first = start(node(1, "12").followMemberList());
-        RaftGroup<Words> second = start(node(2, "12").followMemberList());
+        RaftGroup<Words> first = start(node(1, "123").followMemberList());
+        RaftGroup<Words> second = start(node(2, "123").followMemberList());
         awaitPending(first, "add n2 (it belongs to another cluster");
+        awaitPending(second, "add n1 (it belongs to another cluster");
+        RaftGroup<Words> empty = start(node(3, "123").followMemberList());
+        awaitPending(first, "lists it too: stop n2");
+        awaitPending(second, "lists it too: stop n1");
+        assertThat(empty.status().lastIndex()).isZero();
         assertThat(List.of(teaOf(first), teaOf(second))).containsExactly("3", "4");
     }
 

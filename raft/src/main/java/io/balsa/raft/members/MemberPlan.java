@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -21,11 +22,18 @@ import java.util.stream.Collectors;
  * Derives from what a leader knows at one moment which membership changes are due, and what holds up the others. Pure.
  *
  * <p>Adding a node takes the lists of a majority of the voters, and removing it takes those of a majority of the other voters. These overlap, so
- * the same lists never do both. A voter whose list is unknown counts for neither.
+ * the same lists never do both. A voter whose list is unknown counts for neither. A list that is older than a member has not dropped it, so a
+ * node that an operator has added stays until a voter restarts without it.
  */
 final class MemberPlan {
     /** A member that is silent for less may only have been restarted. */
     static final long SILENCE_MILLIS = 10_000;
+
+    /** For how long a promotion or a removal must have been due. The list of a node that has stopped expires before. */
+    static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The same for a new learner. By then, a running node of another cluster has announced itself. */
+    private static final long ADMISSION_NANOS = 2 * MemberReconciler.PERIOD_NANOS;
 
     /**
      * The next step towards a goal.
@@ -33,26 +41,49 @@ final class MemberPlan {
      * @param goal such as "add n4"
      * @param reason why the goal is not reached yet
      * @param change empty while the leader can do nothing
-     * @param mustSettle whether the change is made only after it has been due for a while
+     * @param delayNanos for how long the change must have been due before it is made
      */
-    record Step(String goal, String reason, Optional<MembershipChange> change, boolean mustSettle) {}
+    record Step(String goal, String reason, Optional<MembershipChange> change, long delayNanos) {}
 
     private final NodeStatus leader;
     private final Configuration members;
     private final Map<NodeId, Announcement> lists;
+    /** The addresses of the running nodes that may become voters. */
     private final Map<NodeId, String> joining;
+
     private final MemberPolicy policy;
 
     /**
      * @param lists of the running nodes that follow theirs, including the leader
-     * @param joining the addresses of the running nodes that began without data, and are neither voters nor removed
+     * @param addresses of those nodes, and of the connected ones that have lost their data
      */
-    MemberPlan(NodeStatus leader, Map<NodeId, Announcement> lists, Map<NodeId, String> joining, MemberPolicy policy) {
+    MemberPlan(NodeStatus leader, Map<NodeId, Announcement> lists, Map<NodeId, String> addresses, MemberPolicy policy) {
         this.leader = leader;
         this.members = leader.configuration();
         this.lists = lists;
-        this.joining = joining;
         this.policy = policy;
+        this.joining = new TreeMap<>(addresses);
+        joining.keySet().removeIf(id -> members.isVoter(id) || members.removed().contains(id) || !mayJoin(id));
+    }
+
+    /** The ID of a node without a list says only that it once began without data, perhaps in another cluster. */
+    private boolean mayJoin(NodeId id) {
+        return lists.containsKey(id)
+                ? members.isLearner(id)
+                        || !(isOfOtherCluster(id) || lists.get(id).voters().contains(id))
+                : !named(id.name(), members.voters()).isEmpty();
+    }
+
+    /**
+     * A node that is no member may have data of this cluster, if a leader has failed while it added the node. It then knows this leader as a voter,
+     * and would reject another data directory under that ID.
+     */
+    private boolean isOfOtherCluster(NodeId id) {
+        List<NodeId> voters = lists.get(id).voters();
+        return !members.isMember(id)
+                && !members.removed().contains(id)
+                && !voters.isEmpty()
+                && !voters.contains(leader.id());
     }
 
     /** All steps, the most urgent first. */
@@ -110,7 +141,7 @@ final class MemberPlan {
             return blocked(goal, "its former instance must be silent for " + SILENCE_MILLIS / 1_000 + " s");
         }
         return successors.size() == 1 && members.isLearner(successor)
-                ? due(goal, "it is catching up", new MembershipChange.Replace(lost, successor))
+                ? due(goal, "it is catching up", new MembershipChange.Replace(lost, successor), 0)
                 : admit(goal, successors);
     }
 
@@ -123,14 +154,20 @@ final class MemberPlan {
         List<NodeId> learners = named(name, members.learners());
         List<NodeId> candidates = named(name, joining.keySet());
         if (!learners.containsAll(candidates) && learners.stream().allMatch(this::isSilent)) {
-            return admit(goal, candidates);
+            // The other cluster would add it too, and both leaders would write to its log.
+            List<NodeId> rivals = select(
+                    lists.keySet(),
+                    id -> isOfOtherCluster(id) && lists.get(id).names().contains(name));
+            return rivals.isEmpty()
+                    ? admit(goal, candidates)
+                    : blocked(goal, "another cluster with the same ID lists it too: stop " + text(rivals));
         }
         if (learners.isEmpty()) {
             return blocked(goal, whyAbsent(name));
         }
         String reason = "it must catch up and stay healthy";
         return isHealthy(learners.get(0))
-                ? new Step(goal, reason, Optional.of(new MembershipChange.Promote(learners.get(0))), true)
+                ? due(goal, reason, new MembershipChange.Promote(learners.get(0)), SETTLE_NANOS)
                 : blocked(goal, reason);
     }
 
@@ -141,9 +178,12 @@ final class MemberPlan {
         NodeId id = candidates.get(0);
         return named(id.name(), members.learners()).stream()
                 .findFirst()
-                .map(former -> due(goal, "it has lost its data as a learner", new MembershipChange.Remove(former)))
-                .orElseGet(() ->
-                        due(goal, "it becomes a learner first", new MembershipChange.AddLearner(id, joining.get(id))));
+                .map(former -> due(goal, "it has lost its data as a learner", new MembershipChange.Remove(former), 0))
+                .orElseGet(() -> due(
+                        goal,
+                        "it becomes a learner first",
+                        new MembershipChange.AddLearner(id, joining.get(id)),
+                        ADMISSION_NANOS));
     }
 
     private String whyAbsent(String name) {
@@ -151,25 +191,24 @@ final class MemberPlan {
             return "it was removed, and returns only with an empty data directory";
         }
         return named(name, lists.keySet()).isEmpty()
-                ? "it is down, can't reach the leader, or lacks " + policy.names.follow
+                ? "it is down or rejected, can't reach the leader, or lacks " + policy.names.follow
                 : "it belongs to another cluster with the same ID, and joins only with an empty data directory";
     }
 
     private Optional<Step> remove(NodeId member) {
         List<NodeId> others = select(members.voters(), voter -> !voter.equals(member));
         List<NodeId> agreeing = select(notListing(member.name(), others), lists::containsKey);
+        boolean isDropped =
+                agreeing.stream().anyMatch(voter -> lists.get(voter).dropped().contains(member.name()));
         // A running learner does no harm, and an operator may have added it.
-        if (agreeing.isEmpty() || (members.isLearner(member) && !isSilent(member))) {
+        if (!isDropped || (members.isLearner(member) && !isSilent(member))) {
             return Optional.empty();
         }
         String goal = "remove " + member;
         return Optional.of(objectionToRemoval(member, others, agreeing)
                 .map(reason -> blocked(goal, reason))
-                .orElseGet(() -> new Step(
-                        goal,
-                        "the lists must stay as they are",
-                        Optional.of(new MembershipChange.Remove(member)),
-                        true)));
+                .orElseGet(() -> due(
+                        goal, "the lists must stay as they are", new MembershipChange.Remove(member), SETTLE_NANOS)));
     }
 
     private Optional<String> objectionToRemoval(NodeId member, List<NodeId> others, List<NodeId> agreeing) {
@@ -247,14 +286,14 @@ final class MemberPlan {
     }
 
     private static String text(List<NodeId> ids) {
-        return ids.stream().map(NodeId::name).collect(Collectors.joining(", "));
+        return String.join(", ", Announcement.namesOf(ids));
     }
 
-    private static Step blocked(String goal, String reason) {
-        return new Step(goal, reason, Optional.empty(), false);
+    static Step blocked(String goal, String reason) {
+        return new Step(goal, reason, Optional.empty(), 0);
     }
 
-    private static Step due(String goal, String reason, MembershipChange change) {
-        return new Step(goal, reason, Optional.of(change), false);
+    private static Step due(String goal, String reason, MembershipChange change, long delayNanos) {
+        return new Step(goal, reason, Optional.of(change), delayNanos);
     }
 }

@@ -25,7 +25,7 @@ public final class MemberPolicy implements MemberCommands {
         return followsList;
     }
 
-    /** The changes that this leader has yet to make, and why. */
+    /** The changes that are pending, and why. */
     public Optional<String> pending() {
         return pending;
     }
@@ -66,9 +66,13 @@ public final class MemberPolicy implements MemberCommands {
 
     @Override
     public String wayBack(NodeId member) {
-        return followsList && restoresLost
+        if (!restoresLost) {
+            return manual.wayBack(member);
+        }
+        return followsList
                 ? "start it with an empty data directory if it is to be a member: it rejoins while it is in "
                         + names.list
-                : manual.wayBack(member);
+                : "start it with an empty data directory: a voter then rejoins by itself, and any other node by "
+                        + manual.restore(member);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.raft.members;
 
-import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -10,6 +9,7 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.Exclusion;
+import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,9 +35,6 @@ public final class MemberReconciler {
     /** How often {@link #tick} is called. */
     public static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** For how long a promotion or a removal must have been due. The list of a node that has stopped expires before. */
-    static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Log LOG = Log.of(MemberReconciler.class);
 
@@ -49,9 +47,13 @@ public final class MemberReconciler {
     private final RaftService node;
     private final Transport transport;
     private final Clock clock;
+    private final long startNanos;
     private final Map<NodeId, Received> announcements = new ConcurrentHashMap<>();
     private final Map<Step, Long> plannedNanos = new HashMap<>();
     private final Map<Step, String> rejections = new HashMap<>();
+    /** Empty before the first tick. */
+    private Optional<List<String>> dropped = Optional.empty();
+
     private Optional<Request> inFlight = Optional.empty();
     private List<String> pending = List.of();
     private int failures;
@@ -60,10 +62,11 @@ public final class MemberReconciler {
     public MemberReconciler(
             MemberPolicy policy, Collection<NodeId> listed, RaftService node, Transport transport, Clock clock) {
         this.policy = policy;
-        this.listed = listed.stream().map(NodeId::name).toList();
+        this.listed = Announcement.namesOf(listed);
         this.node = node;
         this.transport = transport;
         this.clock = clock;
+        this.startNanos = clock.nanoTime();
     }
 
     /** Takes what a peer has broadcast. Never blocks. */
@@ -85,23 +88,22 @@ public final class MemberReconciler {
                 .filter(why -> why.reason() != Exclusion.Reason.WAITING)
                 .isPresent();
         if (policy.followsList() && !isExcluded) {
-            List<String> addresses = listed.stream()
-                    .map(name -> transport.addressOf(NodeId.of(name)).orElse(""))
-                    .toList();
-            Announcement own =
-                    new Announcement(listed, addresses, status.configuration().isEmpty() && status.lastIndex() == 0);
+            Announcement own = describe(status);
             announcements.put(status.id(), new Received(own, now));
             broadcast.accept(own.encode());
         }
         inFlight.filter(request -> request.response().isDone()).ifPresent(this::complete);
-        List<Step> steps = status.role() == Role.LEADER ? plan(status) : List.of();
+        List<Step> steps = List.of();
+        if (!isExcluded) {
+            steps = status.role() == Role.LEADER ? plan(status) : planAsFollower(status, now);
+        }
         plannedNanos.keySet().retainAll(steps);
         rejections.keySet().retainAll(steps);
         steps.forEach(step -> plannedNanos.putIfAbsent(step, now));
         report(steps);
         List<Step> due = steps.stream()
                 .filter(step -> step.change().isPresent())
-                .filter(step -> !step.mustSettle() || now - plannedNanos.get(step) >= SETTLE_NANOS)
+                .filter(step -> now - plannedNanos.get(step) >= step.delayNanos())
                 .toList();
         if (inFlight.isEmpty() && !due.isEmpty() && !status.configuration().isJoint()) {
             // A change that keeps failing must not hold up the others.
@@ -112,21 +114,47 @@ public final class MemberReconciler {
         }
     }
 
+    private Announcement describe(NodeStatus status) {
+        if (dropped.isEmpty()) {
+            dropped = Optional.of(Announcement.namesOf(status.configuration().members()).stream()
+                    .filter(name -> !listed.contains(name))
+                    .toList());
+        }
+        List<NodeId> voters = status.configuration().allVoters();
+        if (voters.isEmpty() && status.lastIndex() > 0) {
+            // The start of a log names no members, so its data may be of any cluster.
+            voters = List.of(status.id());
+        }
+        List<String> addresses = listed.stream()
+                .map(name -> transport.addressOf(NodeId.of(name)).orElse(""))
+                .toList();
+        return new Announcement(listed, addresses, dropped.orElseThrow(), voters);
+    }
+
+    /** A leader without the setting reports nothing, so its followers do. */
+    private List<Step> planAsFollower(NodeStatus status, long now) {
+        boolean isPending = policy.followsList()
+                && now - startNanos > EXPIRY_NANOS
+                && !Set.copyOf(listed).equals(Set.copyOf(Announcement.namesOf(status.voters())));
+        return status
+                .leader()
+                .map(LeaderHint::id)
+                .filter(leader -> isPending && !announcements.containsKey(leader))
+                .stream()
+                .map(leader -> MemberPlan.blocked(
+                        "apply " + policy.names.list,
+                        "the leader, " + leader + ", must run with " + policy.names.follow))
+                .toList();
+    }
+
     private List<Step> plan(NodeStatus leader) {
         Map<NodeId, Announcement> lists = new TreeMap<>();
-        Map<NodeId, String> joining = new TreeMap<>(transport.onNewDisks());
-        Configuration members = leader.configuration();
-        // Such an ID says only that the node once began without data, perhaps in another cluster.
-        joining.keySet().removeIf(id -> members.voters().stream()
-                .noneMatch(voter -> voter.name().equals(id.name())));
+        Map<NodeId, String> addresses = new TreeMap<>(transport.onNewDisks());
         announcements.forEach((id, received) -> {
             lists.put(id, received.announcement());
-            if (received.announcement().isJoining()) {
-                joining.putIfAbsent(id, transport.addressOf(id).orElse(""));
-            }
+            addresses.putIfAbsent(id, transport.addressOf(id).orElse(""));
         });
-        joining.keySet().removeIf(id -> members.isVoter(id) || members.removed().contains(id));
-        MemberPlan plan = new MemberPlan(leader, lists, joining, policy);
+        MemberPlan plan = new MemberPlan(leader, lists, addresses, policy);
         plan.strangers().forEach(transport::tryAddress);
         return plan.steps();
     }

@@ -13,6 +13,7 @@ import io.balsa.raft.memory.LocalTransport;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.ForwardingTransport;
+import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What the leader n1 changes by itself. A digit stands for a node, and the letters a and b for n3 on new disks. */
 @Tag("case-38")
 class MemberReconcilerTest {
-    private static final int SETTLE_TICKS = (int) (MemberReconciler.SETTLE_NANOS / MemberReconciler.PERIOD_NANOS);
+    private static final int SETTLE_TICKS = (int) (MemberPlan.SETTLE_NANOS / MemberReconciler.PERIOD_NANOS);
 
     private final List<MembershipChange> requested = new ArrayList<>();
     private final Map<NodeId, String> onNewDisks = new TreeMap<>();
@@ -40,6 +41,7 @@ class MemberReconcilerTest {
     private Role role = Role.LEADER;
     private String silent = "";
     private String sick = "";
+    private String addedSinceStart = "";
     private long nanos;
     private MemberReconciler reconciler;
 
@@ -71,7 +73,7 @@ class MemberReconcilerTest {
      * Lets time pass.
      *
      * @param members voters/learners/removed
-     * @param lists of the other nodes: node=list, or node+list for one that waits to join
+     * @param lists of the other nodes: node=list, node+list for one without data, or node=list:voters for one that knows other voters
      */
     private void tick(int ticks, String members, String lists) {
         String[] kinds = (members + "//").split("/", -1);
@@ -91,16 +93,36 @@ class MemberReconcilerTest {
                     false));
         }
         NodeStatus status = new NodeStatus(
-                "test", id('1'), role, 1, Optional.empty(), group, 0, 0, 0, 1, 0, progress, Optional.empty());
+                "test",
+                id('1'),
+                role,
+                1,
+                Optional.of(new LeaderHint(id(role == Role.LEADER ? '1' : '2'), "")),
+                group,
+                0,
+                0,
+                0,
+                1,
+                0,
+                progress,
+                Optional.empty());
         for (int i = 0; i < ticks; i++) {
             for (String list : lists == null ? new String[0] : lists.split(" ", -1)) {
-                List<String> names =
-                        ids(list.substring(2)).stream().map(NodeId::name).toList();
-                reconciler.received(id(list.charAt(0)), new Announcement(names, names, list.charAt(1) == '+').encode());
+                reconciler.received(
+                        id(list.charAt(0)), announcement(list, group).encode());
             }
             reconciler.tick(status, bytes -> {});
             nanos += MemberReconciler.PERIOD_NANOS;
         }
+    }
+
+    private Announcement announcement(String list, Configuration group) {
+        String[] fields = list.substring(2).split(":", -1);
+        List<String> names = Announcement.namesOf(ids(fields[0]));
+        List<String> dropped = new ArrayList<>(Announcement.namesOf(group.members()));
+        dropped.removeAll(Announcement.namesOf(ids(fields[0] + addedSinceStart)));
+        List<NodeId> voters = fields.length > 1 ? ids(fields[1]) : group.voters();
+        return new Announcement(names, names, dropped, list.charAt(1) == '+' ? List.of() : voters);
     }
 
     private void assertOutcome(String change, String pending) {
@@ -121,7 +143,12 @@ class MemberReconcilerTest {
             1      | 123  | 2+123                         |   |   | AddLearner n2 | add n3 (it is down
             123    | 1234 | 2=123 4+1234                  |   |   |               | not in balsa.nodes of n2, and n3 must run with balsa.follow-node-list
             123    | 123  | 2=1234 3=1234 4+1234          |   |   | AddLearner n4 | add n4
-            123    | 1234 | 2=1234 4=1234                 |   |   |               | another cluster
+            123    | 1234 | 2=1234 4=1234:4               |   |   |               | another cluster
+            123    | 1234 | 2=1234 4=1234:5               |   |   |               | another cluster
+            123    | 1234 | 2=1234 4=1234:1234            |   |   |               | another cluster
+            123    | 1234 | 2=1234 4=1234:123             |   |   | AddLearner n4 | add n4
+            1      | 123  | 2=123:2 3+123                 |   |   |               | lists it too: stop n2
+            1      | 123  | 2=12:2 3+123                  |   |   | AddLearner n3 | add n2 (it belongs to another
             12//3  | 123  | 2=123 3=123                   |   |   |               | it was removed
             12//3  | 123  | 2=123 a+123                   |   |   | AddLearner n3 | add n3
             12/3   | 123  | 2=123 a+123                   | 3 |   | Remove n3     | lost its data as a learner
@@ -202,10 +229,35 @@ class MemberReconcilerTest {
     }
 
     @Test
-    void aFollowerChangesAndReportsNothing() {
+    void nodesThatAnOperatorHasAddedStayUntilAVoterRestartsWithoutThem() {
+        start("123");
+        tick(1, "123", null);
+        addedSinceStart = "45";
+        silent = "5";
+        tick(3 * SETTLE_TICKS, "1234/5", "2=123 3=123 4=1234");
+        assertOutcome(null, "nothing");
+        start("123");
+        tick(3 * SETTLE_TICKS, "1234/5", "2=123 3=123 4=1234");
+        assertOutcome("Remove n5", "remove n4");
+    }
+
+    @Test
+    void aNewLearnerWaitsUntilAnotherClusterCouldAnnounceItself() {
+        start("123");
+        tick(2, "1", "3+123");
+        tick(SETTLE_TICKS, "1", "2=123:2 3+123");
+        assertOutcome(null, "stop n2");
+    }
+
+    @Test
+    void aFollowerChangesNothingAndReportsOnlyALeaderWithoutTheSetting() {
         role = Role.FOLLOWER;
         start("12");
         tick(3 * SETTLE_TICKS, "123", "2=12");
+        assertOutcome(null, "nothing");
+        tick(SETTLE_TICKS, "123", null);
+        assertOutcome(null, "the leader, n2, must run with balsa.follow-node-list");
+        tick(1, "12", null);
         assertOutcome(null, "nothing");
     }
 
@@ -213,7 +265,7 @@ class MemberReconcilerTest {
     void aRejectedChangeIsReportedAndHoldsUpNoOther() {
         response = CompletableFuture.completedFuture(new ClientResponse.Refused(false, "the address is taken"));
         start("123");
-        tick(2, "1", "2+123 3+123");
+        tick(4, "1", "2+123 3+123");
         assertThat(requested)
                 .containsExactly(
                         new MembershipChange.AddLearner(id('2'), ""), new MembershipChange.AddLearner(id('3'), ""));
@@ -222,7 +274,7 @@ class MemberReconcilerTest {
 
     @Test
     void aMalformedListIsNotTakenForAnEmptyOne() {
-        assertThat(List.of("", "\n\nfalse", "n1", "n1 n?\n \nfalse", "n1 n2\n\nfalse"))
+        assertThat(List.of("", "\n\n\n", "n1", "n1 n?\n \n\n", "n1 n2\n\n\n"))
                 .allMatch(text -> Announcement.decode(text.getBytes(UTF_8)).isEmpty());
     }
 }

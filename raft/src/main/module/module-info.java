@@ -51,7 +51,6 @@ module io.balsa.raft {
             io.balsa.transaction;
     exports io.balsa.raft.members to
             io.balsa.simulation,
-            io.balsa.spring,
             io.balsa.statemachine;
     exports io.balsa.raft.metrics to
             io.balsa.statemachine;

@@ -5,12 +5,12 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
 import io.balsa.statemachine.access.AuditLog;
+import io.balsa.statemachine.node.ConfiguredNodes;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.tracing.NodeTracing;
 import java.io.UncheckedIOException;
@@ -199,9 +199,8 @@ final class EmbeddedNode implements AutoCloseable {
         BalsaProperties.Network network = properties.network();
         BalsaProperties.Raft raft = properties.raft();
         BalsaProperties.Snapshot snapshot = properties.snapshot();
-        CoordinationNode.Builder builder = CoordinationNode.builder(properties.nodeId())
+        CoordinationNode.Builder builder = ConfiguredNodes.ofSpring(properties.nodeId())
                 .clusterId(properties.clusterId())
-                .settingNames(SettingNames.SPRING)
                 .listenHost(properties.bindAddress())
                 .clientPort(properties.clientPort())
                 .clientHost(properties.clientAddress())

@@ -3,7 +3,6 @@ package io.balsa.server.node;
 import io.balsa.cap.CapStart;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
@@ -16,6 +15,7 @@ import io.balsa.server.http.Monitoring;
 import io.balsa.server.http.api.HttpApi;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.AuditLog;
+import io.balsa.statemachine.node.ConfiguredNodes;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.tracing.NodeTracing;
 import io.balsa.transaction.groups.LeftTransactions;
@@ -49,10 +49,9 @@ public final class NodeStart {
             AccessObserver audit,
             Optional<NodeTracing> tracing) {
         requireNoDataAround(config);
-        CoordinationNode.Builder builder = CoordinationNode.builder(
+        CoordinationNode.Builder builder = ConfiguredNodes.ofServer(
                         config.nodeId().value())
                 .clusterId(config.clusterId())
-                .settingNames(SettingNames.SERVER)
                 .clientService(cap::before)
                 .accessObserver(config.audit().isPresent() ? audit : AccessObserver.NONE)
                 .dataDirectory(config.dataDirectory())

@@ -9,9 +9,7 @@ import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.members.SettingNames;
 import io.balsa.raft.node.CompactionPolicy;
-import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.Leadership;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
@@ -27,10 +25,7 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.EncryptionKeys;
-import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
-import io.balsa.raft.verify.Verifier;
-import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.access.AccessObserver;
 import io.balsa.statemachine.access.Demand;
 import io.balsa.statemachine.session.Session;
@@ -56,45 +51,13 @@ import java.util.function.UnaryOperator;
  * its state machine and its client port. Thread-safe.
  */
 public final class CoordinationNode implements AutoCloseable {
-    private final String clientAddress;
+    private final NodeAssembly.Running parts;
     private final RaftNode node;
-    private final NodeSessions sessions;
-    private final AccessGate access;
-    private final UnaryOperator<NodeStatus> completion;
-    private final MemberMessages memberMessages;
-    private final FailureCounts refusals;
-    private final Optional<TlsContext> tls;
-    private final CoordinationStateMachine stateMachine;
-    private final MemoryBudget memory;
-    private final Verifier verifier;
-    private final Runnable closeAll;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    CoordinationNode(
-            String clientAddress,
-            RaftNode node,
-            NodeSessions sessions,
-            AccessGate access,
-            UnaryOperator<NodeStatus> completion,
-            MemberMessages memberMessages,
-            FailureCounts refusals,
-            Optional<TlsContext> tls,
-            CoordinationStateMachine stateMachine,
-            MemoryBudget memory,
-            Verifier verifier,
-            Runnable closeAll) {
-        this.clientAddress = clientAddress;
-        this.node = node;
-        this.sessions = sessions;
-        this.access = access;
-        this.completion = completion;
-        this.memberMessages = memberMessages;
-        this.refusals = refusals;
-        this.tls = tls;
-        this.stateMachine = stateMachine;
-        this.memory = memory;
-        this.verifier = verifier;
-        this.closeAll = closeAll;
+    CoordinationNode(NodeAssembly.Running parts) {
+        this.parts = parts;
+        this.node = parts.node();
     }
 
     /** Begins the description of a node with this name. */
@@ -109,7 +72,7 @@ public final class CoordinationNode implements AutoCloseable {
 
     /** The address for clients, as {@code host:port}. */
     public String clientAddress() {
-        return clientAddress;
+        return parts.clientAddress();
     }
 
     /**
@@ -121,12 +84,12 @@ public final class CoordinationNode implements AutoCloseable {
      *     node has halted, was closed or was removed from the cluster; or if the calling thread is interrupted, which it stays
      */
     public void awaitReady(Duration timeout) {
-        sessions.awaitReady(timeout);
+        parts.sessions().awaitReady(timeout);
     }
 
     /** The present status of the node. */
     public NodeStatus status() {
-        return completion.apply(node.status());
+        return parts.completion().apply(node.status());
     }
 
     /** How well the node keeps up, and which members are slow, hung or corrupt. Does not wait, even while the node hangs. */
@@ -136,32 +99,26 @@ public final class CoordinationNode implements AutoCloseable {
 
     /** The memory budget of this node, with what is used of each share. */
     public MemoryBudget memory() {
-        return memory;
+        return parts.memory();
     }
 
     /** Like {@link StateClient#generation}, from this node's state: 0 until it has applied the entry that sets it. Does not block. */
     public long generation() {
-        return stateMachine.generation();
+        return parts.stateMachine().generation();
     }
 
     /** An upper bound of the bytes of a key's value in this node's state, which may lag behind the leader's. Does not block. */
     public int maxValueBytesOf(String key) {
-        return stateMachine.maxValueBytesOf(key);
+        return parts.stateMachine().maxValueBytesOf(key);
     }
 
-    /** For {@link NodeMetrics}. */
     RaftNode raft() {
         return node;
     }
 
-    /** The commands that were refused before they reached Raft. For {@link NodeMetrics}. */
-    FailureCounts refusals() {
-        return refusals;
-    }
-
-    /** The certificate of the node; empty without TLS. For {@link NodeMetrics}. */
-    Optional<TlsContext> tls() {
-        return tls;
+    /** For {@link NodeMetrics}. */
+    NodeAssembly.Running parts() {
+        return parts;
     }
 
     /** The members of the cluster by the log of this node. The latest change may not be committed yet. */
@@ -191,7 +148,7 @@ public final class CoordinationNode implements AutoCloseable {
 
     /** The messages that other parts of Balsa than Raft send between the members. */
     public MemberMessages memberMessages() {
-        return memberMessages;
+        return parts.memberMessages();
     }
 
     /** Why this node takes no part in its cluster now; see {@link NodeStatus#exclusion}. Cheaper than {@link #status}. */
@@ -221,7 +178,7 @@ public final class CoordinationNode implements AutoCloseable {
 
     /** Compares the states of all members at one log index; see {@link io.balsa.raft.RaftGroup#verify}. */
     public CompletableFuture<Verification> verify(Duration timeout) {
-        return verifier.verify(timeout, ApplicationThreads.shared());
+        return parts.verifier().verify(timeout, ApplicationThreads.shared());
     }
 
     /** Opens a session with the default options; see {@link #openSession(SessionOptions)}. */
@@ -242,7 +199,7 @@ public final class CoordinationNode implements AutoCloseable {
      * @throws IllegalStateException if this node is closed
      */
     public Session openSession(SessionOptions options) {
-        return sessions.open(options);
+        return parts.sessions().open(options);
     }
 
     /**
@@ -253,7 +210,7 @@ public final class CoordinationNode implements AutoCloseable {
      * @throws IllegalStateException if this node is closed
      */
     public StateClient withoutSession(SessionOptions options) {
-        return sessions.withoutSession(options);
+        return parts.sessions().withoutSession(options);
     }
 
     /**
@@ -263,17 +220,17 @@ public final class CoordinationNode implements AutoCloseable {
      */
     public CompletableFuture<NodeUser> user(ClientIdentity client) {
         Objects.requireNonNull(client, "client");
-        return access.user(client).thenApply(user -> new CheckedUser(user, sessions));
+        return parts.access().user(client).thenApply(user -> new CheckedUser(user, parts.sessions()));
     }
 
     /** Whether the cluster has users, as far as this node knows. Without users, each client may do everything. */
     public boolean hasUsers() {
-        return access.rules().hasUsers();
+        return parts.access().rules().hasUsers();
     }
 
     /** Whether a service instance is registered in the cluster, as far as this node knows. */
     public boolean hasServices() {
-        return stateMachine.heapUse().services() > 0;
+        return parts.stateMachine().heapUse().services() > 0;
     }
 
     /**
@@ -295,9 +252,9 @@ public final class CoordinationNode implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        sessions.refuseNew();
-        closeAll.run();
-        sessions.close();
+        parts.sessions().refuseNew();
+        parts.closeAll().run();
+        parts.sessions().close();
     }
 
     /** Describes a node and starts it. */
@@ -371,12 +328,6 @@ public final class CoordinationNode implements AutoCloseable {
          */
         public Builder restoreLostMembers() {
             settings.restoresLost = true;
-            return this;
-        }
-
-        /** For Balsa's own entry points: makes messages name the settings as their configuration does. */
-        public Builder settingNames(SettingNames names) {
-            settings.names = Objects.requireNonNull(names, "names");
             return this;
         }
 
@@ -473,24 +424,6 @@ public final class CoordinationNode implements AutoCloseable {
         /** Adds the work of this node to the traces of its clients. The default traces nothing. */
         public Builder tracing(NodeTracing newTracing) {
             this.tracing = Optional.of(newTracing);
-            return this;
-        }
-
-        /** Tells a listener of the role of the node. */
-        Builder onRoleChange(RoleListener listener) {
-            this.roleListener = listener;
-            return this;
-        }
-
-        /** See {@link CoordinationStateMachine#tell}. */
-        Builder story(BiConsumer<Long, List<String>> listener) {
-            this.story = Optional.of(listener);
-            return this;
-        }
-
-        /** Lets the process end while the node runs. */
-        Builder daemon() {
-            this.daemon = true;
             return this;
         }
 

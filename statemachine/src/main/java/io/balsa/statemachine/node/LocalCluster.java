@@ -75,15 +75,15 @@ public final class LocalCluster extends LocalNodes<CoordinationNode> {
     protected CoordinationNode start(Place place, Map<String, String> members) {
         CoordinationNode.Builder builder = CoordinationNode.builder(place.id())
                 .inMemory(place.memory())
-                .daemon()
                 .clientPort(clientPorts.get(place.id()))
                 .heartbeatInterval(HEARTBEAT_INTERVAL)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .handoverTimeout(Duration.ZERO)
-                .cutFrom(isCutFrom(place))
-                .onRoleChange(change -> roleChanged(place.id(), change.role() == Role.LEADER));
+                .cutFrom(isCutFrom(place));
+        builder.daemon = true;
+        builder.roleListener = change -> roleChanged(place.id(), change.role() == Role.LEADER);
         if (isTold) {
-            builder.story(this::tell);
+            builder.story = Optional.of(this::tell);
         }
         builder.settings.clock = place.clock();
         members.forEach(builder::member);

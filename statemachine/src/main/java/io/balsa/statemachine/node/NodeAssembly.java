@@ -17,6 +17,7 @@ import io.balsa.raft.network.NettyServiceServer;
 import io.balsa.raft.network.NettyTransport;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
+import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.CertificateLife;
@@ -24,9 +25,11 @@ import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.storage.StateKind;
+import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.verify.LocalReplica;
 import io.balsa.raft.verify.VerifiedMachine;
 import io.balsa.raft.verify.Verifier;
@@ -38,9 +41,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /** Creates the parts of a {@link CoordinationNode} and connects them. If one part fails, the earlier ones are closed. */
 final class NodeAssembly {
+    /**
+     * The parts of a node that has started.
+     *
+     * @param refusals the commands that were rejected before they reached Raft
+     */
+    record Running(
+            String clientAddress,
+            RaftNode node,
+            NodeSessions sessions,
+            AccessGate access,
+            UnaryOperator<NodeStatus> completion,
+            MemberMessages memberMessages,
+            FailureCounts refusals,
+            Optional<TlsContext> tls,
+            CoordinationStateMachine stateMachine,
+            MemoryBudget memory,
+            Verifier verifier,
+            Runnable closeAll) {}
+
     private static final Log LOG = Log.of(NodeAssembly.class);
 
     private final CoordinationNode.Builder description;
@@ -130,7 +153,7 @@ final class NodeAssembly {
         LOG.info("node {} of cluster {} takes clients at {}", id, settings.clusterId, clientAddress);
         NodeSessions sessions =
                 new NodeSessions(node, settings.clusterId, clientAddress, gate, transport::groupAddressBeside, tls);
-        return new CoordinationNode(
+        return new CoordinationNode(new Running(
                 clientAddress,
                 node,
                 sessions,
@@ -142,7 +165,7 @@ final class NodeAssembly {
                 stateMachine,
                 memory,
                 verifier,
-                parts::close);
+                parts::close));
     }
 
     private LocalReplica replicaOf(CoordinationStateMachine stateMachine) {

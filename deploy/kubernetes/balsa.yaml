@@ -80,7 +80,7 @@ metadata:
   labels: {app: balsa}
 spec:
   serviceName: balsa
-  # Change it together with `nodes` in the ConfigMap: see "Scale and upgrade" in docs/kubernetes.md.
+  # Edit `nodes` in the ConfigMap first, and lower this number last: see "Scale and upgrade" in docs/kubernetes.md.
   replicas: 3
   # A new cluster begins when all its nodes have met, so none may wait for another.
   podManagementPolicy: Parallel

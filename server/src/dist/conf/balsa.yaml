@@ -1,8 +1,8 @@
 # One node of three. Only `node.id` differs between the three files. All keys: docs/configuration.md.
 cluster:
   id: main
-  # To add and remove nodes by editing `nodes`, instead of by `balsa member`: see docs/membership.md.
-  # follow_node_list: true
+  # To add or remove nodes, edit `nodes` and restart one node at a time: see docs/membership.md.
+  follow_node_list: true
 
 node:
   id: n1

@@ -5,6 +5,7 @@ spring:
   task.scheduling.pool.size: 2 # shipping goes on while an order waits for its lock
 
 balsa:
+  follow-node-list: true
   nodes: # all instances; the environment variable BALSA_NODE_ID says which one this is
     n1: localhost:7101
     n2: localhost:7102

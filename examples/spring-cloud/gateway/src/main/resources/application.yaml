@@ -6,6 +6,7 @@ spring:
       predicates: ["Path=/orders/**"]
 
 balsa:
+  follow-node-list: true
   nodes: # all instances; the environment variable BALSA_NODE_ID says which one this is
     gateway: localhost:7101
     orders-1: localhost:7102

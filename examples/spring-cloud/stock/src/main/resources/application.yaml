@@ -5,6 +5,7 @@ spring:
 server.port: 0 # any free one: callers find it in the registry
 
 balsa:
+  follow-node-list: true
   nodes: # all instances; the environment variable BALSA_NODE_ID says which one this is
     gateway: localhost:7101
     orders-1: localhost:7102

@@ -47,6 +47,7 @@ class DeliveryTest {
     void theConfigurationOfTheArchiveIsValid() {
         ServerConfig config = ServerConfig.read(Repository.file("server/src/dist/conf/balsa.yaml"));
         assertThat(config.nodes()).hasSize(3);
+        assertThat(config.followNodeList()).isTrue();
         // The unit makes the directory around it, where the node also writes the members that its list lacks.
         assertThat(config.dataDirectory()).isEqualTo(Path.of("/var/lib/balsa/data"));
         assertThat(Repository.lines(UNIT)).contains("StateDirectory=balsa");

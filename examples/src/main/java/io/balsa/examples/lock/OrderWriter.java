@@ -33,6 +33,7 @@ public final class OrderWriter {
                         .member("n1", arguments[1])
                         .member("n2", arguments[2])
                         .member("n3", arguments[3])
+                        .followMemberList()
                         .dataDirectory(Path.of("data", id))
                         .start();
                 Session session = node.openSession()) { // waits for the others

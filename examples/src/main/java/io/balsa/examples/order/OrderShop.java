@@ -52,6 +52,7 @@ public final class OrderShop {
                         .member("n1", arguments[1])
                         .member("n2", arguments[2])
                         .member("n3", arguments[3])
+                        .followMemberList()
                         .dataDirectory(Path.of("data", arguments[0]))
                         .start();
                 Session session = node.openSession(); // waits for the others

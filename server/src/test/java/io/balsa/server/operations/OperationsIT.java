@@ -176,6 +176,11 @@ class OperationsIT extends GuidedCluster {
         cluster.rename("orders-2");
         operator.typeNext(cluster.first());
         letOthersJoin();
+        // The archive's configuration follows the list, so the leader adds them.
+        operator.skip(1);
+        await().atMost(JarProcess.PATIENCE).untilAsserted(() -> assertThat(
+                        (List<?>) cluster.statuses().get("n1").get("voters"))
+                .hasSize(3));
     }
 
     private static void letOthersJoin() throws Exception {
@@ -184,7 +189,6 @@ class OperationsIT extends GuidedCluster {
             machine.edit(text -> text.replace("join: false", "join: true"));
         }
         operator.typeNext(others);
-        operator.typeNext(cluster.first());
     }
 
     @Test
@@ -210,13 +214,15 @@ class OperationsIT extends GuidedCluster {
         cluster.members().remove("n4").close();
         operator.typeNext(List.copyOf(cluster.members().values()));
         for (Machine machine : cluster.members().values()) {
-            machine.edit(text -> text.replace("balsa/data", "balsa/data-2"));
+            machine.edit(text -> text.replace("balsa/data", "balsa/data-2")
+                    .replace("follow_node_list: true", "follow_node_list: false"));
         }
         cluster.rename("orders-3");
         operator.typeNext(cluster.first());
         // The other nodes join as after a backup.
         operator.skip(2);
         letOthersJoin();
+        operator.typeNext(cluster.first());
     }
 
     @Test

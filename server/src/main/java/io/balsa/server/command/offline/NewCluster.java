@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -259,14 +260,19 @@ final class NewCluster {
     }
 
     private List<String> lines(BackupFile former) {
-        return List.of(
+        List<String> lines = new ArrayList<>(List.of(
                 "Node " + config.nodeId() + " is now the only member of the new cluster '" + config.clusterId()
                         + "', with the state of '" + former.origin().clusterId() + "' up to entry "
                         + former.metadata().index() + ". Start it:",
                 "  balsa serve --config " + file,
                 "Then let the other nodes join, with empty data directories. In their configurations, set cluster.id to "
-                        + config.clusterId() + " and cluster.join to true. For each, after balsa serve:",
-                "  balsa member add NODE HOST:PORT",
-                "  balsa member promote NODE");
+                        + config.clusterId() + " and cluster.join to true. "
+                        + (config.followNodeList()
+                                ? "This node adds those in its list."
+                                : "For each, after balsa serve:")));
+        if (!config.followNodeList()) {
+            lines.addAll(List.of("  balsa member add NODE HOST:PORT", "  balsa member promote NODE"));
+        }
+        return lines;
     }
 }

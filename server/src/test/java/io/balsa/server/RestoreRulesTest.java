@@ -203,6 +203,29 @@ class RestoreRulesTest {
     }
 
     @Test
+    @Tag("full")
+    void ofTwoImportsThatFollowTheirListsOnlyTheChosenOneGrows() throws IOException {
+        List<RaftGroup<Store>> rivals = new ArrayList<>();
+        for (String id : List.of("n1", "n2")) {
+            make("shop", id, "data import --from", "db").succeeded();
+            rivals.add(keep(member("shop", id, IDS).followMemberList().start()));
+        }
+        Awaitility.await().until(() -> rivals.stream()
+                .allMatch(rival -> rival.status().exclusion().isPresent()));
+        rivals.forEach(RaftGroup::close);
+
+        Files.move(path("n2"), path("discarded"));
+        List<RaftGroup<Store>> all = IDS.stream()
+                .map(id -> keep(member("shop", id, IDS).followMemberList().start()))
+                .toList();
+        for (RaftGroup<Store> member : all) {
+            Awaitility.await().until(() -> member.status().voters().size() == 3);
+            String words = member.read(store -> store.words).join();
+            assertThat(words).isEqualTo("tea");
+        }
+    }
+
+    @Test
     void anImportedDatabaseReachesNewMembersAndBackups() throws Exception {
         assertThat(add(imported("n1"), "milk")).isEqualTo("tea milk");
         closeAll();

@@ -40,6 +40,7 @@ public final class JarCluster implements AutoCloseable {
     private Supplier<List<String>> flags = ClassArchive::flags;
     private String moreConfiguration = "";
     private String clientHost = "";
+    private boolean isAutomatic;
 
     private JarCluster(Path directory, int size) {
         this.directory = directory;
@@ -153,10 +154,25 @@ public final class JarCluster implements AutoCloseable {
         otherClusters = Map.copyOf(addresses);
     }
 
-    /** Starts another node that waits to be added to the cluster, and waits until it is ready. */
-    public JarProcess join(String id) {
+    /** Turns on the automatic membership changes that the version of each node has, from its next start on. */
+    public void automateMembership() {
+        isAutomatic = true;
+    }
+
+    /** Adds a node to the list of each node, from its next start on. */
+    public void list(String id) {
         peerPorts.put(id, LocalPorts.free());
         clientPorts.put(id, LocalPorts.free());
+    }
+
+    /** Takes a node off those lists. It keeps running. */
+    public void unlist(String id) {
+        peerPorts.remove(id);
+    }
+
+    /** Starts another node that waits to be added to the cluster, and waits until it is ready. */
+    public JarProcess join(String id) {
+        list(id);
         joining.add(id);
         return start(id);
     }
@@ -181,6 +197,8 @@ public final class JarCluster implements AutoCloseable {
     /** Writes a node's configuration file. */
     public Path configure(String id) {
         StringBuilder yaml = new StringBuilder("cluster:\n  id: test\n  join: " + joining.contains(id)
+                + (isAutomatic ? "\n  restore_lost_nodes: true" : "")
+                + (isAutomatic && !programs.containsKey(id) ? "\n  follow_node_list: true" : "")
                 + "\nlog:\n  storage: " + logStorages.getOrDefault(id, "segment")
                 + (encrypting.contains(id) ? "\nencryption:\n  key: " + "0f".repeat(32) : "")
                 + "\nsnapshot:\n  log_entries: " + snapshotEntries + "\n  kept_entries: " + snapshotEntries / 10

@@ -56,7 +56,7 @@ final class KvImportCommand extends ClusterCommand {
     @Option(
             names = "--properties",
             description = "Parse the input as Java properties. This is automatic if the file is named *.properties or "
-                    + "every line is an unambiguous name=value.")
+                    + "every line has the form name=value.")
     private boolean isProperties;
 
     @Option(

@@ -43,7 +43,7 @@ public final class KeyFile {
     public enum Syntax {
         PROPERTIES,
         ENV,
-        /** Properties, unless a line looks like something else. */
+        /** Properties, with a warning for a value that a .env file would read differently. */
         UNKNOWN;
 
         /** What a file's name says, such as {@code shop.properties}, {@code prod.env} or {@code .env.local}. */
@@ -52,7 +52,7 @@ public final class KeyFile {
             if (name.endsWith(".properties")) {
                 return PROPERTIES;
             }
-            return name.matches(".*\\.env(rc|[._-].*)?") ? ENV : UNKNOWN;
+            return name.matches(".*\\.env|\\.env(rc|[._-].*)") ? ENV : UNKNOWN;
         }
     }
 

@@ -24,8 +24,7 @@ import java.util.regex.Pattern;
  */
 final class PropertiesFile {
     private static final Pattern COMMENT_OR_BLANK = Pattern.compile("[ \\t\\f]*+([#!].*)?", Pattern.DOTALL);
-    private static final Pattern NAME_AND_VALUE = Pattern.compile("\\s*+([^\\s={\"]++)\\s*+=");
-    private static final Pattern VARIABLE_NAME = Pattern.compile("[A-Z_][A-Z0-9_]*");
+    private static final Pattern NAME_AND_VALUE = Pattern.compile("\\s*+[^\\s={\"]++\\s*+=");
     /** What a .env file reads otherwise, and {@link Properties#store} rarely writes. */
     private static final Pattern AMBIGUOUS_VALUE =
             Pattern.compile("^\\s*+[\"']|\\s#|\\S[ \\t]++\\z|(?<!\\\\)\\\\(?!u\\p{XDigit}{4})\\w");
@@ -185,7 +184,7 @@ final class PropertiesFile {
         return backslashes % 2 == 1;
     }
 
-    /** Any text would pass as properties, so an entry of unknown syntax must look like one, and not like an environment variable. */
+    /** Any text would pass as properties, so an entry of unknown syntax must at least be {@code name=value}. */
     private void requireProperty(long line, String text) {
         Matcher name = NAME_AND_VALUE.matcher(text);
         if (!name.lookingAt()) {
@@ -195,15 +194,10 @@ final class PropertiesFile {
                             + " YAML, TOML, INI and CSV are not supported");
         }
         if (AMBIGUOUS_VALUE.matcher(text.substring(name.end())).find()) {
-            String cause = "has quotes, a comment, a backslash or trailing space";
-            if (VARIABLE_NAME.matcher(name.group(1)).matches()) {
-                throw new IllegalArgumentException("the value of " + name.group(1) + " " + cause
-                        + ", which .env files and Java properties read differently; add --env or --properties");
-            }
             warnOnce(
                     line,
-                    cause + "; it is read as a Java property, which unescapes backslashes and keeps the rest in the"
-                            + " value; add --env or --properties to choose");
+                    "has quotes, a comment, a backslash or trailing space; it is read as a Java property, which"
+                            + " unescapes backslashes and keeps the rest in the value; add --env or --properties to choose");
         }
     }
 

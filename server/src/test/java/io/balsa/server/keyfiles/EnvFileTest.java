@@ -56,6 +56,9 @@ class EnvFileTest {
             ENV     | A=`pwd`                     | A=<`pwd`>           | expands no variables
             UNKNOWN | A=x#y                       | A=<x#y>             |
             UNKNOWN | A=C\\:\\\\d\\u00e4          | A=<C:\\dä>          |
+            UNKNOWN | A="x"                       | A=<"x">             | add --env or --properties
+            UNKNOWN | A=x ~                       | A=<x >              | add --env or --properties
+            UNKNOWN | A=x\\ny                     | A=<x~y>             | add --env or --properties
             UNKNOWN | a.b="x"                     | a.b=<"x">           | add --env or --properties
             UNKNOWN | port = 1 # y                | port=<1 # y>        | add --env or --properties
             PROPERTIES | A="x" # y                | A=<"x" # y>         |
@@ -85,10 +88,6 @@ class EnvFileTest {
             ENV     | Z=1~A: secret         | 2 | must be NAME=value
             ENV     | Z=1~set A=secret      | 2 | must be NAME=value
             ENV     | Z=1~;A=secret         | 2 | must be NAME=value
-            UNKNOWN | Z=1~A="secret"        | 2 | add --env or --properties
-            UNKNOWN | Z=1~A=secret # y      | 2 | add --env or --properties
-            UNKNOWN | Z=1~A=secret ~        | 2 | add --env or --properties
-            UNKNOWN | Z=1~A=C:\\secret      | 2 | add --env or --properties
             UNKNOWN | Z=1~export A=secret   | 2 | --env
             UNKNOWN | [db]~host=x           | 1 | INI and CSV are not supported
             UNKNOWN | title = "x"~[db]      | 2 | TOML
@@ -111,12 +110,14 @@ class EnvFileTest {
 
     @Test
     void theNameSelectsTheSyntaxUnlessTheContentIsJson() throws IOException {
-        assertThat(List.of(".env", "PROD.ENV", ".env.local", ".env-test", "app.env.txt", ".envrc"))
+        assertThat(List.of(".env", "PROD.ENV", ".env.local", ".env-test", ".envrc"))
                 .map(Syntax::ofName)
                 .containsOnly(Syntax.ENV);
-        assertThat(List.of("-", "a.environment")).map(Syntax::ofName).containsOnly(Syntax.UNKNOWN);
-        assertThat(Syntax.ofName("a.env.properties")).isEqualTo(Syntax.PROPERTIES);
-        assertThat(read(Syntax.ofName("a.env.jsonl"), "{\"key\":\"a\",\"value\":\"1\"}", UTF_8))
+        assertThat(List.of("-", "a.environment", "app.env.conf"))
+                .map(Syntax::ofName)
+                .containsOnly(Syntax.UNKNOWN);
+        assertThat(Syntax.ofName(".env.properties")).isEqualTo(Syntax.PROPERTIES);
+        assertThat(read(Syntax.ofName(".env.jsonl"), "{\"key\":\"a\",\"value\":\"1\"}", UTF_8))
                 .containsExactly("a=<1>");
     }
 }

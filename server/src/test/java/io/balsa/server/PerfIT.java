@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.OneNode;
@@ -88,6 +89,28 @@ class PerfIT {
         assertThat(result.out()).contains("\"id\":\"n1\",\"leader\":true");
         assertThat(contents(root)).isEqualTo(before);
         assertThat(run("perf --prefix other/" + user).exitCode()).isEqualTo(ExitCode.DENIED.code());
+    }
+
+    @Test
+    void theLoadAndTheNodesFiguresUseMutualTls() {
+        Cli.run(List.of("certificates", "create", "--directory=" + folder.resolve("tls"), "n1=127.0.0.1"))
+                .succeeded();
+        node.close();
+        node = OneNode.builder()
+                .tls(TlsOptions.of(pem("n1"), pem("n1-key"), pem("authority")))
+                .start();
+        ThreeNodes.awaitLeader(node);
+
+        Cli.Result result = run("perf --duration 200ms --clients 2 --operations lock --output json --tls-ca "
+                + pem("authority") + " --tls-certificate " + pem("client") + " --tls-key " + pem("client-key"));
+
+        assertThat(result.out())
+                .contains("\"failed\":0", "\"id\":\"n1\",\"leader\":true")
+                .containsPattern("\"completed\":[1-9]");
+    }
+
+    private Path pem(String name) {
+        return folder.resolve("tls/" + name + ".pem");
     }
 
     @Test

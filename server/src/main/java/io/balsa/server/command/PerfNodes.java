@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /** Collects the nodes' own figures during {@code perf}, and names what is slow. It uses medians, so that one pause blames nothing. Thread-safe. */
@@ -44,7 +43,8 @@ final class PerfNodes {
     private final Map<NodeId, Samples> members = new TreeMap<>();
     private Optional<NodeId> leader = Optional.empty();
     private boolean hasLeaderChanged;
-    private List<String> lastFindings = List.of();
+    private List<String> lastProblems = List.of();
+    private List<String> currentWarnings = List.of();
 
     /** @param isWriting whether the load writes; an idle disk would look fast */
     synchronized void sample(ClusterStatus view, boolean isWriting) {
@@ -64,9 +64,9 @@ final class PerfNodes {
             }
         }
         ClusterHealth health = view.health();
-        List<String> findings = Stream.concat(health.problems().stream(), health.warnings().stream())
-                .toList();
-        lastFindings = findings.isEmpty() ? lastFindings : findings;
+        lastProblems = health.problems().isEmpty() ? lastProblems : health.problems();
+        // One pause, as in the warm-up, causes a warning that the medians would contradict.
+        currentWarnings = health.warnings();
     }
 
     private void sampleLinks(NodeStatus status) {
@@ -101,7 +101,7 @@ final class PerfNodes {
                 : Optional.of(Duration.ofNanos(nanos.getValueAtPercentile(50)));
     }
 
-    /** What is slow, and the last problems and warnings that {@code balsa health} would have shown. */
+    /** What is slow, the last problems that {@code balsa health} would have shown, and its current warnings. */
     synchronized List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (Node node : nodes()) {
@@ -120,7 +120,8 @@ final class PerfNodes {
         if (hasLeaderChanged) {
             warnings.add("the leader changed during the run");
         }
-        warnings.addAll(lastFindings);
+        warnings.addAll(lastProblems);
+        warnings.addAll(currentWarnings);
         return warnings;
     }
 

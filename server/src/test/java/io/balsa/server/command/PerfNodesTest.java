@@ -25,8 +25,8 @@ class PerfNodesTest {
     private final PerfNodes nodes = new PerfNodes();
 
     private static ClusterStatus view(NodeId leader, long diskMillis, long applyMillis, long linkMillis) {
-        MemberProgress follower =
-                new MemberProgress(leader.equals(N1) ? N2 : N1, true, 1, true, "REPLICATE", 0, linkMillis, false);
+        MemberProgress follower = new MemberProgress(
+                leader.equals(N1) ? N2 : N1, true, 1, true, "REPLICATE", 0, linkMillis, linkMillis > 100);
         NodeStatus status = new NodeStatus(
                 "main",
                 leader,
@@ -88,6 +88,7 @@ class PerfNodesTest {
     void onePauseBlamesNothingButAnElectionIsReported() {
         List.of(1, 900, 2).forEach(millis -> nodes.sample(view(N1, millis, millis, millis), true));
         assertThat(nodes.warnings()).noneMatch(warning -> warning.startsWith("slow") || warning.contains("changed"));
+        assertThat(nodes.warnings()).noneMatch(warning -> warning.contains("900 ms"));
 
         nodes.sample(view(N2, 1, 1, 1), true);
         assertThat(nodes.warnings()).contains("the leader changed during the run");

@@ -99,9 +99,7 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
         boolean isLow = takesMoreLoad() && loop.outstanding() < WARM_UP_OUTSTANDING;
         ClosedLoop heavy = isLow ? loop.resized(WARM_UP_OUTSTANDING) : loop;
         WarmUp first = WarmUp.run(() -> heavy.operate(submission, latencies), limit);
-
         WarmUp last = first;
-
         if (rate > 0 || isLow) {
             heavy.drain();
             if (rate > 0) {

@@ -54,7 +54,7 @@ public final class ProcessCosts {
             ProcessMeter meter = meters.get(order.get(i));
             put(name + CPU, micros.get(order.get(i)) / operations, "us/op");
             meter.threadMicros().forEach((group, used) -> {
-                if (used >= MIN_THREAD_SHARE * total) {
+                if (used >= MIN_THREAD_SHARE * total || group.matches("JIT|GC")) {
                     put(name + "thread " + group, used / operations, "us/op");
                 }
             });

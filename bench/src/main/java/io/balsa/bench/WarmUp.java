@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
  */
 public record WarmUp(List<Double> rates, boolean flat) {
     /** The system property for the time limit, in seconds. */
-    public static final String LIMIT_PROPERTY = "balsa.bench.warmUpSeconds";
+    public static final String LIMIT_PROPERTY = "balsa.bench.maxWarmUpSeconds";
+
+    /** The system property for a fixed length in seconds, whatever the rate does. */
+    public static final String FIXED_PROPERTY = "balsa.bench.warmUpSeconds";
 
     /** The finding that is 1 after a complete warm-up, and otherwise 0. */
     public static final String FLAT = "flat";
@@ -23,12 +26,16 @@ public record WarmUp(List<Double> rates, boolean flat) {
     /** The finding for the rate of a cold system. */
     public static final String START = "first 10 s";
 
+    /** The prefix of the findings for the rate in single seconds. */
+    public static final String SECOND = "start: second ";
+
+    private static final List<Integer> REPORTED_SECONDS = List.of(1, 2, 3, 5, 10, 15, 20, 30);
     private static final int WINDOW_SECONDS = 5;
     private static final double MAX_GROWTH = 1.05;
     private static final double MAX_COMPILER_CPUS = 0.15;
 
     static int limitSeconds() {
-        return Integer.getInteger(LIMIT_PROPERTY, 120);
+        return Integer.getInteger(FIXED_PROPERTY, Integer.getInteger(LIMIT_PROPERTY, 120));
     }
 
     /** @param step returns once per operation */
@@ -36,9 +43,9 @@ public record WarmUp(List<Double> rates, boolean flat) {
         List<ProcessHandle> processes = ProcessCosts.processes();
         List<Double> rates = new ArrayList<>();
         List<Double> compilerSeconds = new ArrayList<>();
+        boolean isFixed = Integer.getInteger(FIXED_PROPERTY) != null;
         long began = System.nanoTime();
-
-        while (rates.size() < limitSeconds && !isFlat(rates, compilerSeconds)) {
+        while (rates.size() < limitSeconds && (isFixed || !isFlat(rates, compilerSeconds))) {
             long count = 0;
             long now;
             do {
@@ -67,6 +74,8 @@ public record WarmUp(List<Double> rates, boolean flat) {
     }
 
     void reportStart() {
+        REPORTED_SECONDS.stream().filter(second -> second <= rates.size()).forEach(second -> Findings.current()
+                .put(SECOND + second, rates.get(second - 1), "ops/s"));
         if (rates.size() >= 10) {
             Findings.current().put(START, mean(rates.subList(0, 10)), "ops/s");
         }

@@ -2,7 +2,10 @@ package io.balsa.bench.command;
 
 import io.balsa.bench.ScratchDirectory;
 import io.balsa.bench.report.Figures;
+import io.balsa.bench.report.Report;
+import io.balsa.bench.report.ScriptFormats;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "balsa bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, in about a quarter of an hour.",
+            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, in about 20 minutes.",
             "Other options go to JMH, such as -prof gc or -p outstanding=16. With the name of a benchmark, JMH runs it directly. See bench/README.md."
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -99,7 +103,7 @@ public final class BenchCommand implements Callable<Integer> {
             own.defaults(1, 20, 4);
         } else if (choice.full) {
             preset = "full";
-            own.defaults(3, WARM_UP_SECONDS, 15);
+            own.defaults(1, WARM_UP_SECONDS, 15);
         } else {
             own.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
         }
@@ -122,6 +126,10 @@ public final class BenchCommand implements Callable<Integer> {
         if (JmhMain.isQuestion(own.jmh())) {
             JmhMain.main(own.jmhArguments.toArray(String[]::new));
             return 0;
+        }
+        Optional<String[]> preset = Aliases.asPreset(own.jmh(), own.jmhArguments);
+        if (preset.isPresent()) {
+            return commandLine().setOut(spec.commandLine().getOut()).execute(preset.get());
         }
         try {
             return new Runner(JmhMain.options(own.jmh())).run().isEmpty() ? 1 : 0;
@@ -150,7 +158,7 @@ public final class BenchCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true,
             description = "Puts, locks, reads and commits beside Redis, etcd and jgroups-raft.")
     int asUsers(@Mixin RunOptions options) throws IOException {
-        options.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
+        options.defaults(5, WARM_UP_SECONDS, MEASURED_SECONDS);
         return run(
                 "as-users",
                 options.only == null
@@ -235,16 +243,29 @@ public final class BenchCommand implements Callable<Integer> {
         counts.forEach(count -> options.jmhArguments.addAll(List.of("-p", "count=" + count)));
         options.jmhArguments.addAll(List.of("-p", "instances=" + sessions));
         options.defaults(3, 0, MEASURED_SECONDS);
-        return run("partitions", options.presets().trials("partitions"), options);
+        List<Trial> trials = options.presets().trials("partitions");
+        if (options.list) {
+            return run("partitions", trials, options);
+        }
+        // Scripts read the table, so it is alone on standard output.
+        int exitCode = run("partitions", trials, options, spec.commandLine().getErr());
+        Figures figures = new Figures();
+        figures.read(options.directory.resolve(Report.TSV));
+        ScriptFormats.partitions(figures).forEach(spec.commandLine().getOut()::println);
+        return exitCode;
     }
 
     private int run(String preset, List<Trial> trials, RunOptions options) throws IOException {
+        return run(preset, trials, options, spec.commandLine().getOut());
+    }
+
+    private int run(String preset, List<Trial> trials, RunOptions options, PrintWriter out) throws IOException {
         options.directory = Objects.requireNonNullElse(
                 options.directory, ScratchDirectory.parent().resolve(preset));
         String command = spec.commandLine().getParseResult().originalArgs().stream()
                 .map(word -> word.matches("[-\\w=,./]+") ? word : "'" + word + "'")
                 .collect(Collectors.joining(" ", "./balsa bench ", ""));
-        return new Harness(preset, trials, options, spec.commandLine().getOut())
+        return new Harness(preset, trials, options, out)
                 .run(command.replaceAll(" --(page|directory)[ =]\\S+", "").strip());
     }
 }

@@ -88,7 +88,7 @@ final class Forks {
                 .parent(jmh)
                 .include(Pattern.quote(trial.benchmark().getUsername()) + "$")
                 .forks(1)
-                .jvmArgsAppend(flags(jmh, jar))
+                .jvmArgsAppend(flags(trial, jmh, jar))
                 .shouldFailOnError(true)
                 .output(files + ".log")
                 .result(files + ".json")
@@ -124,8 +124,9 @@ final class Forks {
         }
     }
 
-    private String[] flags(CommandLineOptions jmh, Optional<Path> jar) {
-        List<String> flags = new ArrayList<>(List.of("-D" + WarmUp.LIMIT_PROPERTY + "=" + options.warmUp));
+    private String[] flags(Trial trial, CommandLineOptions jmh, Optional<Path> jar) {
+        String warmUp = options.warmUp == null ? WarmUp.LIMIT_PROPERTY : WarmUp.FIXED_PROPERTY;
+        List<String> flags = new ArrayList<>(List.of("-D" + warmUp + "=" + options.warmUpOf(trial)));
         jar.ifPresent(path -> flags.add("-D" + ServerCluster.JAR_PROPERTY + "=" + path));
         jar.map(path -> path.resolveSibling("java.sh"))
                 .filter(Files::exists)

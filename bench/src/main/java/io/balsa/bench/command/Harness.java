@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.openjdk.jmh.results.RunResult;
@@ -137,9 +138,12 @@ final class Harness {
     private List<Turn> turns() {
         List<Trial> order = new ArrayList<>(trials);
         List<Turn> turns = new ArrayList<>();
-        for (int round = 1; round <= options.rounds; round++) {
+        int rounds = trials.stream().mapToInt(options::roundsOf).max().orElseThrow();
+        for (int round = 1; round <= rounds; round++) {
             for (Trial trial : order) {
-                turns.add(new Turn(trial, round));
+                if (round <= options.roundsOf(trial)) {
+                    turns.add(new Turn(trial, round));
+                }
             }
             Collections.reverse(order);
         }
@@ -158,16 +162,30 @@ final class Harness {
         return options.directory.resolve(turn.trial().name().replaceAll("[^A-Za-z0-9-]+", "-") + "-" + turn.round());
     }
 
-    /** An estimate: a start takes 5 s, and the mean warm-up two thirds of its limit. */
+    /** An estimate: a start takes 7 s, and the mean warm-up five sixths of its limit. */
     private long minutes(List<Turn> turns) {
         double measured =
                 Forks.iterations(options) * Forks.iterationTime(options).convertTo(TimeUnit.MILLISECONDS) / 1e3;
         double seconds = turns.stream()
                 .map(Turn::trial)
                 .filter(trial -> !trial.isMissing())
-                .mapToDouble(trial -> 5 + measured + (trial.isLoad() ? Math.min(options.warmUp, 60) * 2 / 3.0 : 6))
+                .mapToDouble(trial -> 7 + measured + (trial.isLoad() ? expectedWarmUp(trial) : 6))
                 .sum();
         return (long) Math.ceil(seconds / 60);
+    }
+
+    private double expectedWarmUp(Trial trial) {
+        return options.warmUp == null ? Math.min(options.maxWarmUp, 60) * 5 / 6.0 : options.warmUpOf(trial);
+    }
+
+    /** Such as {@code 1 or 3}. */
+    private String valuesOf(ToIntFunction<Trial> setting) {
+        return trials.stream()
+                .mapToInt(setting)
+                .distinct()
+                .sorted()
+                .mapToObj(String::valueOf)
+                .collect(Collectors.joining(" or "));
     }
 
     private boolean measure(List<Turn> open, String command) throws IOException {
@@ -177,11 +195,11 @@ final class Harness {
                 "Run",
                 String.format(
                         Locale.ROOT,
-                        "`%s` on %s. Forks per trial: %d. Warm-up under load: up to %d s. Iterations: %d of %s.",
+                        "`%s` on %s. Forks per trial: %s. Warm-up under load: %s s. Iterations: %d of %s.",
                         command,
                         LocalDate.now(ZoneId.systemDefault()),
-                        options.rounds,
-                        options.warmUp,
+                        valuesOf(options::roundsOf),
+                        (options.warmUp == null ? "up to " : "") + valuesOf(options::warmUpOf),
                         Forks.iterations(options),
                         Forks.iterationTime(options)));
         boolean succeeded = true;

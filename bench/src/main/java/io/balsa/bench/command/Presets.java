@@ -78,6 +78,7 @@ final class Presets {
         defaults.putAll(inParentheses(fields[1]));
         Map<String, String> varied = assignments(fields[2]);
         boolean hasColumns = fields.length > 3;
+        int rounds = fields.length > 4 ? Integer.parseInt(fields[4]) : 1;
         Set<String> shown = new LinkedHashSet<>(hasColumns ? Set.of() : varied.keySet());
         for (String name : defaults.keySet()) {
             if (!COLUMN_PARAMETERS.contains(name) && !overrides.apply(name).isEmpty()) {
@@ -90,10 +91,10 @@ final class Presets {
             String template = template(fields[0], shown, values);
             if (hasColumns) {
                 for (String column : fields[3].split(", ", -1)) {
-                    trials.add(new Trial(template, head(column), benchmark, withColumn(values, column)));
+                    trials.add(new Trial(template, head(column), benchmark, withColumn(values, column), rounds));
                 }
             } else {
-                trials.add(new Trial(template, columnOf(values), benchmark, values));
+                trials.add(new Trial(template, columnOf(values), benchmark, values, rounds));
             }
         }
         return trials.stream().filter(this::isSelected).toList();

@@ -22,13 +22,20 @@ final class RunOptions {
     @Option(names = "--list", description = "Prints the trials and their duration, and measures nothing.")
     boolean list;
 
-    @Option(names = "--published", description = "Three rounds, with longer warm-ups and measurements.")
+    @Option(names = "--published", description = "At least three rounds, with longer warm-ups and measurements.")
     boolean published;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Forks per trial. The products take turns.")
     Integer rounds;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "The longest wait for a flat rate.")
+    @Option(names = "--max-warm-up", paramLabel = "SECONDS", description = "The longest wait for a flat rate.")
+    Integer maxWarmUp;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description =
+                    "A fixed warm-up instead. Balsa's servers get 3 times as long, with TLS 1.5 times, and embedded nodes twice.")
     Integer warmUp;
 
     @Option(names = "--settle", paramLabel = "SECONDS", description = "JMH's warm-up iteration, which follows.")
@@ -73,15 +80,34 @@ final class RunOptions {
     /** The iterations of a restart. */
     int restarts = 9;
 
+    private int minRounds;
+
     /** Sets the options that the user has left open. */
-    void defaults(int defaultRounds, int defaultWarmUp, double defaultMeasure) {
-        rounds = jmh().getForkCount().orElse(Objects.requireNonNullElse(rounds, published ? 3 : defaultRounds));
-        warmUp = Objects.requireNonNullElse(warmUp, published ? 120 : defaultWarmUp);
+    void defaults(int defaultRounds, int defaultMaxWarmUp, double defaultMeasure) {
+        if (warmUp != null && maxWarmUp != null) {
+            throw new IllegalArgumentException("--warm-up and --max-warm-up are mutually exclusive");
+        }
+        rounds = jmh().getForkCount().orElse(rounds);
+        minRounds = Objects.requireNonNullElse(rounds, Math.max(published ? 3 : 1, defaultRounds));
+        maxWarmUp = Objects.requireNonNullElse(maxWarmUp, published ? 120 : defaultMaxWarmUp);
         measure = Objects.requireNonNullElse(measure, published ? 20 : defaultMeasure);
-        if (rounds < 1 || measure <= 0 || warmUp < 0 || syncDelay < 0 || (settle != null && settle < 0)) {
+        if (minRounds < 1
+                || measure <= 0
+                || Objects.requireNonNullElse(warmUp, maxWarmUp) < 0
+                || syncDelay < 0
+                || (settle != null && settle < 0)) {
             throw new IllegalArgumentException(
                     "--rounds, -f and --measure must be positive, and no time may be negative");
         }
+    }
+
+    int roundsOf(Trial trial) {
+        return Objects.requireNonNullElse(rounds, Math.max(minRounds, trial.rounds()));
+    }
+
+    /** In seconds: the fixed length, or else the limit. */
+    int warmUpOf(Trial trial) {
+        return warmUp == null ? maxWarmUp : (int) Math.ceil(warmUp * trial.warmUpFactor());
     }
 
     CommandLineOptions jmh() {

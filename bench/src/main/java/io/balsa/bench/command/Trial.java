@@ -18,8 +18,9 @@ import org.openjdk.jmh.runner.BenchmarkListEntry;
  * One cell of the table: a benchmark with one value per parameter.
  *
  * @param template its name, with {@code : {}} in place of the column
+ * @param rounds how many it needs by default
  */
-record Trial(String template, String column, BenchmarkListEntry benchmark, Map<String, String> parameters) {
+record Trial(String template, String column, BenchmarkListEntry benchmark, Map<String, String> parameters, int rounds) {
     /** The column of an earlier build. */
     static final String BEFORE = "before";
 
@@ -40,7 +41,7 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
     }
 
     Trial inColumn(String other) {
-        return new Trial(template, other, benchmark, parameters);
+        return new Trial(template, other, benchmark, parameters, rounds);
     }
 
     boolean isSingleShot() {
@@ -54,6 +55,13 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
 
     Optional<Backend> backend() {
         return Optional.ofNullable(parameters.get("backend")).map(Backend::valueOf);
+    }
+
+    /** Three nodes need longer to compile their code than one client does. */
+    double warmUpFactor() {
+        return backend()
+                .map(Map.of(Backend.NATIVE, 3.0, Backend.EMBEDDED, 2.0, Backend.SECURED, 1.5)::get)
+                .orElse(1.0);
     }
 
     boolean isMissing() {

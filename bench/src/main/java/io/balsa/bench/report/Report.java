@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record Report(String section, Figures figures, Map<String, String> facts) {
     /** The file that {@link Figures#read} takes. */
-    public static final String TSV = "results.tsv";
+    public static final String TSV = "figures.tsv";
 
     private static final String SUMMARY = "summary";
     private static final String ANY_RESULTS = "results";
@@ -64,6 +64,9 @@ public record Report(String section, Figures figures, Map<String, String> facts)
                         "section",
                         Tables.processes(figures, (row, column) -> true).html()));
         replace(directory.resolve(TSV), figures.tsv());
+        if (section.matches("(as-users|compare|rocksdb)(-.*)?")) {
+            replace(directory.resolve("results.tsv"), ScriptFormats.tsv(figures));
+        }
         replace(directory.resolve("results.md"), text(true));
         replace(directory.resolve("chart.svg"), chart.source());
         replace(directory.resolve("charts/overview.svg"), chart.source());

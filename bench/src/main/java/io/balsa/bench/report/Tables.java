@@ -74,7 +74,8 @@ public final class Tables {
 
     static Table results(Figures figures) {
         List<List<String>> lines = new ArrayList<>();
-        lines.add(List.of("operation", "product", "score", "ratio", "p50, ms", "p99, ms", WarmUp.START, "CPU, µs"));
+        lines.add(List.of(
+                "operation", "product", "score", "ratio", "p50, ms", "p99, ms", "p99.9, ms", WarmUp.START, "CPU, µs"));
         figures.rows.forEach((row, cells) -> {
             String label = row;
             for (Map.Entry<String, Cell> entry : cells.entrySet()) {
@@ -86,6 +87,7 @@ public final class Tables {
                         ratio(cells, entry.getKey()).text(),
                         millis(cell, "p50"),
                         millis(cell, "p99"),
+                        millis(cell, "p99.9"),
                         Estimate.number(cell.mean(WarmUp.START)),
                         Estimate.number(cell.mean(ProcessCosts.CPU))));
                 label = "";

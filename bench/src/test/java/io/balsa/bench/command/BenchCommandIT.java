@@ -48,7 +48,7 @@ class BenchCommandIT {
                     as-users --only=(follower|encrypted|bare|^16.*),.256     ; 16 busy groups, 256 in flight
                     compare ../server/target/balsa.jar --only=^put:.*,.16.in ; (?s)allocated bytes.*server 3
                     rocksdb --megabytes=10 --restarts=1 --only=MB|16         ; peak outside the store
-                    partitions --counts=8 --sessions=3 --only=JOIN           ; moves 2
+                    partitions --counts=8 --sessions=3 --only=JOIN           ; ^partitions +event.*\\s+8 +join +2\\s
                     """)
     void aPresetRuns(String arguments, String pattern) {
         assertThat(run(arguments)).containsPattern(pattern);
@@ -67,6 +67,7 @@ class BenchCommandIT {
                 .contains("| Balsa |", "| jgroups-raft |", "| ratio |")
                 .doesNotContain("stale");
         assertThat(directory.resolve("results.json")).content().contains("balsa-group", "jgroups-raft");
+        assertThat(directory.resolve("results.tsv")).content().contains("balsa\tREPLICATE_IN_MEMORY:256/rate\t1\t");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.balsa.bench.ReplicationBenchmark;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.bench.replication.Setting.Network;
+import io.balsa.bench.report.ScriptFormats;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.runner.options.CommandLineOptions;
 import picocli.CommandLine;
 
 class BenchCommandTest {
@@ -43,6 +46,11 @@ class BenchCommandTest {
                     --only ^locks:.acquire                        ; release, outstanding=1, next=CONTINUATION, backend=REDIS
                     --quick                                       ; memory, same JVM, 256 outstanding: microraft
                     --targets                                     ; fsync, TCP, 256 outstanding, by continuations: jgroups-raft
+                    --quick --only fsync.*:.balsa|round.trip      ; 8 trials
+                    --quick --only fsync.*:.balsa --rounds 2      ; 6 trials
+                    --targets --only continuations:.balsa         ; 7 trials
+                    --full --only JVM,.1.outstanding:|round.trip  ; 7 trials
+                    as-users --only ^put:.balsa,.16 --warm-up 200 ; 5 trials, about 52 minutes
                     --full                                        ; fsync, TCP, 4096 outstanding, 16384 B: zookeeper
                     as-users --only ^put:.redis$                  ; put: redis, 16 in flight
                     as-users --only busy.group                    ; 256 busy groups: balsa, 4096 in flight
@@ -65,6 +73,7 @@ class BenchCommandTest {
                     --quick --full             ; mutually exclusive
                     --preset none              ; there are [comparison,
                     --rounds 0                 ; must be positive
+                    --warm-up 1 --max-warm-up 2 ; mutually exclusive
                     --roudns 1                 ; roudns
                     --page pom.xml             ; must have the lines <!-- comparison: begin -->
                     LockBenchmark --rounds 1   ; goes only with JMH
@@ -74,6 +83,40 @@ class BenchCommandTest {
     void mistakesAreRejectedBeforeAnyTrial(String arguments, String message) {
         assertThat(run(arguments)).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(output.toString()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    UserBenchmark -rf json                                          ; 1 ; put: balsa, 256 in flight
+                    -p product=redis,etcd -p cases=LOCK:16,PUT:1 UserBenchmark      ; 4 ; lock and release: etcd, 16 in flight
+                    UserBenchmark -p cases=ONE_GROUP:4096 -p measuredSeconds=600    ; 1 ; about 11 minutes
+                    LargeStoreBenchmark -p product=ratis -p megabytes=20            ; 1 ; for 20 MB, no rate limit: ratis
+                    LargeStoreBenchmark.measure -p restarts=2                       ; 3 ; restart with 100 MB: balsa
+                    """)
+    void releasedBenchmarksKeepTheirParameters(String line, int trials, String listed) throws Exception {
+        String[] words = line.split(" ", -1);
+        String[] preset =
+                Aliases.asPreset(new CommandLineOptions(words), List.of(words)).orElseThrow();
+
+        BenchCommand.commandLine()
+                .setOut(new PrintWriter(output))
+                .execute(Stream.concat(Stream.of(preset), Stream.of("--list")).toArray(String[]::new));
+
+        assertThat(output.toString()).startsWith(trials + " trials").contains(listed);
+    }
+
+    @Test
+    void everyReleasedCaseHasItsTrial() {
+        run("as-users --only . --list");
+
+        assertThat(("READ:1 LOCK:1 LEASE:16 HANDOVER:16 PUT:1024 SESSIONS:64 MANY_KEYS:256 NEW_LEADER:256 SECURED:16"
+                                + " EMBEDDED_LEASE:16 REPLICATE_DURABLY:1 REPLICATE_IN_MEMORY:1 REPLICATE_STORE:1"
+                                + " ONE_GROUP:256 SOME_GROUPS:256 MANY_GROUPS:4096")
+                        .split(" ", -1))
+                .allSatisfy(key -> assertThat(output.toString().lines()).contains(ScriptFormats.trialOf(key, "balsa")));
     }
 
     @Test

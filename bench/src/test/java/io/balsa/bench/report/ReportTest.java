@@ -53,6 +53,33 @@ class ReportTest {
     }
 
     @Test
+    void scriptsGetTheReleasedKeysAndUnits() throws IOException {
+        Map.of(Figures.SCORE, 9, "p50", 1500, WarmUp.SECOND + 2, 4, "server 2: allocated", 7)
+                .forEach((name, value) ->
+                        figures.cell("put, 256 in flight", "before").put(name, 2, value, ""));
+        figures.cell("put, 100,000 keys, 256 in flight", "redis").put(Figures.FAILED, 1, 1, "");
+        figures.cell("a new member for 50 MB, no rate limit", "ratis").put(Figures.SCORE, 1, 2500, "");
+        for (int megabytes : List.of(50, 5)) {
+            Figures.Cell restart = figures.cell("restart with " + megabytes + " MB", "balsa");
+            restart.put(Figures.SCORE, 1, megabytes, "");
+            restart.put("RocksDB.open", 1, 2, "");
+        }
+
+        new Report("as-users", figures, Map.of()).write(directory);
+
+        assertThat(Files.readAllLines(directory.resolve("results.tsv")))
+                .containsExactly(
+                        "balsa\tlarge/large restart ms\t1\t48.0",
+                        "balsa\tlarge/small restart ms\t1\t3.0",
+                        "before\tPUT:256/p50\t2\t1.5",
+                        "before\tPUT:256/rate\t2\t9.0",
+                        "before\tPUT:256/second server allocated bytes\t2\t7.0",
+                        "before\tPUT:start/second 2\t2\t4.0",
+                        "ratis\tlarge/new member s\t1\t2.5",
+                        "redis\tMANY_KEYS:256/failed\t1\t1.0");
+    }
+
+    @Test
     void theHtmlIsWellFormedAndNeedsNoOtherFile() throws Exception {
         report.write(directory);
         Path page = directory.resolve("report.html");

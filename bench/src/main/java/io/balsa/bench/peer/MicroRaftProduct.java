@@ -28,7 +28,8 @@ final class MicroRaftProduct extends PeerProduct {
 
     @Override
     public String version() {
-        return ProductVersion.ofArtifact(RaftNode.class, "io.microraft", "microraft");
+        // Its jar has the version only in its manifest, which benchmarks.jar replaces.
+        return "0.9";
     }
 
     @Override

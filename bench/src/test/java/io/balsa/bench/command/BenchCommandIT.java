@@ -60,7 +60,8 @@ class BenchCommandIT {
                 directory.resolve("page.md"), "above\n<!-- results: begin -->\nstale\n<!-- results: end -->\n");
         run("as-users --only=memory:.balsa,.256");
 
-        assertThat(run("as-users --only=memory:.*256 --resume --page=" + page)).startsWith("1 trials");
+        assertThat(run("as-users --only=memory:.(balsa|jgroups).*256 --resume --page=" + page))
+                .startsWith("1 trials");
         assertThat(page)
                 .content()
                 .startsWith("above\n")

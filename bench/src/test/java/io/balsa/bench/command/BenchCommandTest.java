@@ -8,6 +8,7 @@ import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.bench.replication.Setting.Network;
 import io.balsa.bench.report.ScriptFormats;
+import io.microraft.RaftNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -159,6 +160,14 @@ class BenchCommandTest {
         assertThat(Products.named(product).supports(setting))
                 .as("%s with %s", product, setting)
                 .isTrue();
+    }
+
+    @Test
+    void everyProductHasAVersionForTheReport() {
+        assertThat(Products.all())
+                .allSatisfy(product -> assertThat(product.version()).isNotBlank());
+        assertThat(Products.named("microraft").version())
+                .isEqualTo(RaftNode.class.getPackage().getImplementationVersion());
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
@@ -239,9 +240,16 @@ final class Harness {
             return true;
         } catch (RunnerException e) {
             cell.put(Figures.FAILED, turn.round(), 1, "");
-            out.println("        failed: " + e.getMessage() + ", see " + filesOf(turn) + ".log");
+            out.println("        failed: " + causeOf(e) + ", see " + filesOf(turn) + ".log");
             return false;
         }
+    }
+
+    /** JMH's own message is always the same; the benchmark's exception is suppressed in its cause. */
+    private static String causeOf(RunnerException failure) {
+        Throwable[] causes =
+                Objects.requireNonNullElse(failure.getCause(), failure).getSuppressed();
+        return causes.length == 0 ? failure.getMessage() : causes[0].toString();
     }
 
     private void save() throws IOException {

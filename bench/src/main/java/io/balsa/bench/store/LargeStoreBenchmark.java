@@ -67,6 +67,8 @@ public class LargeStoreBenchmark {
         addMember();
         loaded.close();
         open("large", megabytes);
+        // Those of the puts would pass for the latencies of the benchmark.
+        Latencies.current().discard();
     }
 
     private void open(String name, double size) throws Exception {

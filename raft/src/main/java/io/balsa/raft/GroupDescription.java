@@ -7,6 +7,7 @@ import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TlsOptions;
 import java.nio.file.Path;
@@ -232,14 +233,19 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         if (executor.isPresent()) {
             return callbacks;
         }
-        return new BatchingExecutor(threads.taskLoop(), beforeSync, batch -> {
+        Executor answers = batch -> {
             try {
                 callbacks.execute(batch);
             } catch (RejectedExecutionException hasEnded) {
                 // Futures must complete after the node was closed too.
                 batch.run();
             }
-        });
+        };
+        // Each batches the tasks of its own loop, and passes all others on.
+        for (TaskLoop loop : threads.taskLoops()) {
+            answers = new BatchingExecutor(loop, beforeSync, answers);
+        }
+        return answers;
     }
 
     /**

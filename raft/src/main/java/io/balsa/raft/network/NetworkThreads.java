@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -171,6 +172,13 @@ public final class NetworkThreads implements AutoCloseable {
      */
     public TaskLoop taskLoop() {
         return new NettyTaskLoop(nextLoop());
+    }
+
+    /** All the loops that {@link #taskLoop} chooses from. */
+    public List<TaskLoop> taskLoops() {
+        return StreamSupport.stream(group.spliterator(), false)
+                .<TaskLoop>map(loop -> new NettyTaskLoop((EventLoop) loop))
+                .toList();
     }
 
     /**

@@ -3,48 +3,51 @@ package io.balsa.raft;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
-import io.balsa.raft.core.NodeId;
-import io.balsa.raft.port.DaemonThreads;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Runs the functions that read a concurrent store on a few threads of their group, beside the one that applies commands. Thread-safe. */
+/** Runs the functions that read a concurrent store beside the thread that applies commands, a few at a time, on the threads of the host. Thread-safe. */
 final class ConcurrentReads<M> implements AutoCloseable {
     /** Reads wait for the disk, so a few threads help even on one CPU. */
     static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
-    private static final long IDLE_SECONDS = 10;
     private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private record Waiting<M>(FunctionRead<M, ?> read, Executor completion) {}
 
     private final Predicate<Consumer<M>> store;
     private final Executor answers;
     private final int maxWaiting;
-    private final ThreadPoolExecutor threads;
+    private final Executor threads;
+    private final ClassLoader classes = Thread.currentThread().getContextClassLoader();
+    private final Runnable runNext = this::runNext;
+
+    private final Queue<Waiting<M>> waiting = new ConcurrentLinkedQueue<>();
+
+    /** The reads that wait or run. Up to {@link #THREADS} of them have a task in the pool. */
+    private final AtomicInteger pending = new AtomicInteger();
+
+    private volatile boolean isClosed;
     /** When a thread last took a read. */
     private volatile long takenNanos = System.nanoTime();
 
     /**
+     * @param threads shared with other groups, so it must replace those that hang
      * @param store runs an action on the store, unless it is closed
      * @param answers completes the futures
      */
-    ConcurrentReads(NodeId id, Predicate<Consumer<M>> store, Executor answers, int maxWaiting) {
+    ConcurrentReads(Executor threads, Predicate<Consumer<M>> store, Executor answers, int maxWaiting) {
         this.store = store;
         this.answers = answers;
         this.maxWaiting = maxWaiting;
-        ClassLoader classes = Thread.currentThread().getContextClassLoader();
-        threads = new ThreadPoolExecutor(
-                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxWaiting), work -> {
-                    Thread thread = DaemonThreads.create("balsa-reads-" + id, work);
-                    thread.setContextClassLoader(classes);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = threads;
     }
 
     /** Runs a function whose consistency the node has confirmed. A later state is as good, since the store holds only committed commands. */
@@ -67,7 +70,7 @@ final class ConcurrentReads<M> implements AutoCloseable {
 
     /** Like {@link #run}, and completes the read on the thread that has run it. While all threads hang it fails at once, since its client can ask another member. */
     void runForConnection(FunctionRead<M, ?> read) {
-        if (System.nanoTime() - takenNanos >= HUNG_NANOS && threads.getActiveCount() >= THREADS) {
+        if (System.nanoTime() - takenNanos >= HUNG_NANOS && pending.get() >= THREADS) {
             read.complete(
                     new NotAppliedException("the read was not served: all threads hang in other reads of the store"));
         } else {
@@ -76,19 +79,49 @@ final class ConcurrentReads<M> implements AutoCloseable {
     }
 
     private void submit(FunctionRead<M, ?> read, Executor completion) {
+        if (pending.get() - THREADS >= maxWaiting) {
+            read.complete(new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"));
+            return;
+        }
+        waiting.add(new Waiting<>(read, completion));
+        if (pending.incrementAndGet() <= THREADS) {
+            dispatch();
+        }
+        if (isClosed) {
+            close();
+        }
+    }
+
+    private void dispatch() {
         try {
-            threads.execute(() -> {
-                try {
-                    complete(read, runNow(read), completion);
-                } catch (OutOfMemoryError failure) {
-                    complete(read, failure, completion);
-                }
-            });
-        } catch (RejectedExecutionException rejected) {
-            read.complete(
-                    threads.isShutdown()
-                            ? closed()
-                            : new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"));
+            threads.execute(runNext);
+        } catch (OutOfMemoryError | InternalError noThread) {
+            failWaiting(noThread);
+        }
+    }
+
+    /** Runs one read, so that groups take turns. */
+    private void runNext() {
+        Waiting<M> next = waiting.poll();
+        if (next == null) {
+            return;
+        }
+        try {
+            Thread.currentThread().setContextClassLoader(classes);
+            complete(next.read(), runNow(next.read()), next.completion());
+        } catch (OutOfMemoryError failure) {
+            complete(next.read(), failure, next.completion());
+        } finally {
+            if (pending.decrementAndGet() >= THREADS) {
+                dispatch();
+            }
+        }
+    }
+
+    private void failWaiting(Throwable failure) {
+        for (Waiting<M> next = waiting.poll(); next != null; next = waiting.poll()) {
+            pending.decrementAndGet();
+            complete(next.read(), failure, next.completion());
         }
     }
 
@@ -98,7 +131,7 @@ final class ConcurrentReads<M> implements AutoCloseable {
         if (read.isOverdue()) {
             return new NotAppliedException("the read was not served: it timed out behind other reads of the store");
         }
-        return !threads.isShutdown() && store.test(read::run) ? null : closed();
+        return !isClosed && store.test(read::run) ? null : closed();
     }
 
     private static NotAppliedException closed() {
@@ -113,8 +146,10 @@ final class ConcurrentReads<M> implements AutoCloseable {
         }
     }
 
+    /** Fails the reads that wait. */
     @Override
     public void close() {
-        threads.shutdown();
+        isClosed = true;
+        failWaiting(closed());
     }
 }

@@ -119,7 +119,7 @@ final class GroupAssembly<M> {
                     parts.keep(
                             "reads",
                             new ConcurrentReads<>(
-                                    description.id,
+                                    port.reads(),
                                     read -> replica.store()
                                             .orElseThrow()
                                             .test(store -> activities.run(Part.READ, false, () -> read.accept(store))),

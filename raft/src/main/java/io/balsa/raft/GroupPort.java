@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.network.ClientCapacity;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  * @param clients accepts the commands that other members pass on
  * @param links pass commands on to the other members
  * @param tls of the connections to and from the other members
+ * @param reads runs the reads of concurrent stores
  * @param executor calls the application's listeners
  * @param answers completes the futures of calls
  * @param states calls the states of the groups
@@ -35,6 +37,7 @@ record GroupPort(
         GroupLinks links,
         Tls tls,
         NetworkThreads threads,
+        Executor reads,
         Executor executor,
         Executor answers,
         Timer timer,
@@ -58,6 +61,8 @@ record GroupPort(
                 ClientCapacity.ofGroups(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);
         ServiceLimits limits =
                 heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(OptionalInt.empty()));
+        ApplicationThreads reads = new ApplicationThreads("balsa-reads-" + description.id, ConcurrentReads.THREADS);
+        parts.keep("read threads", reads::close);
         return new GroupPort(
                 identity.clientAddress(),
                 new GroupClients(identity, limits, capacity),
@@ -67,6 +72,7 @@ record GroupPort(
                                 address, identity.clusterId(), group, GroupCalls.LIMITS, tls, threads))),
                 tls,
                 threads,
+                reads,
                 callbacks,
                 description.answers(threads, beforeSync, callbacks),
                 parts.keep("timer", new ThreadTimer("balsa-timer-" + description.id)),

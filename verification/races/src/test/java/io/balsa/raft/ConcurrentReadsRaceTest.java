@@ -3,16 +3,13 @@ package io.balsa.raft;
 import io.balsa.races.RaceTest;
 import io.balsa.races.Threads;
 import io.balsa.raft.client.NotAppliedException;
-import io.balsa.raft.core.NodeId;
 
-/** A read is handed to the pool while its group closes. */
+/** A read is handed to a pool whose threads hang, while its group closes. */
 class ConcurrentReadsRaceTest extends RaceTest {
-    private static final NodeId SELF = new NodeId("n1");
-
     @Override
     protected void scenario(Threads threads) {
         ConcurrentReads<String> reads = new ConcurrentReads<>(
-                SELF,
+                task -> {},
                 action -> {
                     action.accept("state");
                     return true;
@@ -26,9 +23,7 @@ class ConcurrentReadsRaceTest extends RaceTest {
 
         Object outcome = read.result()
                 .handle((value, failure) -> failure == null ? value : failure)
-                .join();
-        check(
-                outcome.equals("state") || outcome instanceof NotAppliedException,
-                "A read is served, or fails as not applied.");
+                .getNow("pending");
+        check(outcome instanceof NotAppliedException, "A read is served, or fails as not applied.");
     }
 }

@@ -4,6 +4,9 @@ import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.network.GroupLinks;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.Tls;
@@ -16,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * A client of a {@link RaftGroup}, or of one group of {@link RaftGroups}, in a process that is no member. It finds the leader, and fails over.
@@ -28,24 +32,11 @@ public final class RaftGroupClient implements AutoCloseable {
     private final Duration requestTimeout;
     private final OpenParts parts;
 
-    private RaftGroupClient(Builder builder, OpenParts parts) {
+    /** @param connections knows the addresses, and how to reach them */
+    RaftGroupClient(RaftClient.Builder connections, Duration requestTimeout, OpenParts parts) {
         this.parts = parts;
-        this.requestTimeout = builder.requestTimeout;
-        Tls tls = Tls.open(builder.tls);
-        NetworkThreads threads = parts.keep("network threads", NetworkThreads.create("group-client", 1));
-        String group = builder.group.orElse(RaftGroup.Builder.ONLY_GROUP);
-        String clusterId = builder.clusterId.orElse(
-                builder.group.isPresent() ? RaftGroups.Builder.CLUSTER_ID : RaftGroup.Builder.CLUSTER_ID);
-        RaftClient client = parts.keep(
-                "connections",
-                RaftClient.builder()
-                        .name(group)
-                        .addresses(builder.addresses)
-                        .connector(member -> new NettyRaftService(
-                                HostAndPort.parse(member), clusterId, group, GroupCalls.LIMITS, tls, threads))
-                        .batchOn(threads.taskLoop()::execute)
-                        .executor(builder.executor)
-                        .build());
+        this.requestTimeout = requestTimeout;
+        RaftClient client = parts.keep("connections", connections.build());
         session = new GroupSession(client, client, Optional.empty());
         parts.keep("commands", () -> session.drain("the client was closed", requestTimeout));
     }
@@ -112,7 +103,7 @@ public final class RaftGroupClient implements AutoCloseable {
                     .toList();
         }
 
-        /** The name of the group, if the members are {@link RaftGroups}. */
+        /** The name of the group, if the members are {@link RaftGroups}. For more than one, use {@link #openAll}. */
         public Builder group(String name) {
             GroupNames.check(name);
             group = Optional.of(name);
@@ -149,7 +140,49 @@ public final class RaftGroupClient implements AutoCloseable {
          * @throws io.balsa.raft.tls.TlsFileException if a file of the TLS options can't be used
          */
         public RaftGroupClient open() {
-            return OpenParts.create("the client of " + addresses, parts -> new RaftGroupClient(this, parts));
+            return OpenParts.create("the client of " + addresses, parts -> {
+                String name = group.orElse(RaftGroup.Builder.ONLY_GROUP);
+                String cluster = group.isPresent() ? RaftGroups.Builder.CLUSTER_ID : RaftGroup.Builder.CLUSTER_ID;
+                return new RaftGroupClient(connect(cluster, false, parts).apply(name), requestTimeout, parts);
+            });
+        }
+
+        /**
+         * Like {@link #open}, for all groups of {@link RaftGroups}.
+         *
+         * @throws IllegalStateException if a {@link #group} was set
+         */
+        public RaftGroupsClient openAll() {
+            if (group.isPresent()) {
+                throw new IllegalStateException(
+                        "openAll() serves all groups; call group(name) on its result, not on the builder");
+            }
+            return OpenParts.create(
+                    "the client of " + addresses,
+                    parts -> new RaftGroupsClient(
+                            connect(RaftGroups.Builder.CLUSTER_ID, true, parts), requestTimeout, parts));
+        }
+
+        /** Opens the threads, and returns the settings per group. Later changes of this builder do not affect them. */
+        private Function<String, RaftClient.Builder> connect(String defaultCluster, boolean isShared, OpenParts parts) {
+            Tls opened = Tls.open(tls);
+            String cluster = clusterId.orElse(defaultCluster);
+            Executor completions = executor;
+            NetworkThreads threads = parts.keep("network threads", NetworkThreads.create("group-client", 1));
+            Timer timer = parts.keep("timer", new ThreadTimer("balsa-client-" + group.orElse("groups")));
+            GroupLinks links = parts.keep(
+                    "links",
+                    new GroupLinks((address, name) ->
+                            new NettyRaftService(address, cluster, name, GroupCalls.LIMITS, opened, threads)));
+            if (isShared) {
+                links.shareAll();
+            }
+            return name -> RaftClient.builder()
+                    .addresses(addresses)
+                    .connector(member -> links.to(member, name))
+                    .batchOn(threads.taskLoop()::execute)
+                    .timer(timer.shared())
+                    .executor(completions);
         }
     }
 }

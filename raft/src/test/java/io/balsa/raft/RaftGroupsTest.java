@@ -104,7 +104,7 @@ class RaftGroupsTest {
         return files;
     }
 
-    private static long connectionsTo(int port) throws IOException {
+    static long connectionsTo(int port) throws IOException {
         String local = String.format(Locale.ROOT, ":%04X", port);
         long count = 0;
         for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {

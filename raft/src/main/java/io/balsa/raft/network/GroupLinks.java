@@ -29,6 +29,11 @@ public final class GroupLinks implements AutoCloseable {
         sharesConnections = peers::sharesConnections;
     }
 
+    /** Shares all connections, for a client: every version that serves clients of groups accepts that. */
+    public void shareAll() {
+        sharesConnections = address -> () -> true;
+    }
+
     /** A link to one group of a host. Closing it leaves the shared connection open. */
     public RaftConnection to(String address, String group) {
         return new Link(address, group);

@@ -1,0 +1,57 @@
+package io.balsa.raft;
+
+import io.balsa.raft.assembly.OpenParts;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.port.GroupNames;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * A client of all groups of {@link RaftGroups}, from {@link RaftGroupClient.Builder#openAll}. The groups share its threads, and one connection per
+ * host. Thread-safe.
+ */
+public final class RaftGroupsClient implements AutoCloseable {
+    private final Function<String, RaftClient.Builder> connections;
+    private final Duration requestTimeout;
+    private final OpenParts parts;
+    private final Map<String, RaftGroupClient> groups = new ConcurrentHashMap<>();
+    private boolean isClosed;
+
+    RaftGroupsClient(Function<String, RaftClient.Builder> connections, Duration requestTimeout, OpenParts parts) {
+        this.connections = connections;
+        this.requestTimeout = requestTimeout;
+        this.parts = parts;
+        parts.keep("groups", () -> groups.values().forEach(RaftGroupClient::close));
+    }
+
+    /**
+     * The client of one group, which need not exist yet. It is the same object until you close it, which frees its memory and affects no other group.
+     *
+     * @throws IllegalArgumentException if the name is malformed
+     * @throws IllegalStateException if this client is closed
+     */
+    public synchronized RaftGroupClient group(String name) {
+        if (isClosed) {
+            throw new IllegalStateException("the client was closed");
+        }
+        return groups.computeIfAbsent(name, this::open);
+    }
+
+    private RaftGroupClient open(String name) {
+        GroupNames.check(name);
+        OpenParts own = new OpenParts("the client of group '" + name + "'");
+        own.keep("name", () -> groups.remove(name));
+        return new RaftGroupClient(connections.apply(name), requestTimeout, own);
+    }
+
+    /** {@linkplain RaftGroupClient#close Closes} the client of each group, and then the connections. Closing twice does nothing. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        RaftGroup.closeUninterrupted(parts::close);
+    }
+}

@@ -98,6 +98,7 @@ final class Applier implements Task {
     private volatile int waitingReads;
 
     private volatile boolean stopping;
+    private volatile Runnable onApplied = () -> {};
 
     /** The end of the durable log; only kept for a state on disk. */
     private volatile long persistedIndex;
@@ -249,6 +250,15 @@ final class Applier implements Task {
         stopping = true;
     }
 
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /** Sets what runs after each turn that has changed the state. From any thread. */
+    void onApplied(Runnable action) {
+        onApplied = action;
+    }
+
     /** The last applied entry. */
     long lastApplied() {
         return lastApplied;
@@ -354,6 +364,7 @@ final class Applier implements Task {
         reads.answerReplied();
         if (applied) {
             driver.signal();
+            onApplied.run();
         }
         return work + reads.endOverdue();
     }

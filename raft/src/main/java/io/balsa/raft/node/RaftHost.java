@@ -51,6 +51,7 @@ public final class RaftHost implements AutoCloseable {
     private final Runnable flushAll;
     private final ProcessHold hold;
     private final SnapshotBudget snapshots;
+    private final HostBounds bounds;
     private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
     /** One for each shared log; usually there is only one. */
     private final Map<GroupLogs, GroupSync> groupSyncs = new ConcurrentHashMap<>();
@@ -77,6 +78,7 @@ public final class RaftHost implements AutoCloseable {
         this.snapshots = new SnapshotBudget(maxSnapshotBytesPerSecond, clock.nanoTime());
         this.flushAll = transports::flush;
         this.runner = new SharedTaskRunner(id.value(), THREADS, DISK_THREADS);
+        this.bounds = new HostBounds(runner, clock);
         this.hold = new ProcessHold(id.value());
         hold.begin();
     }
@@ -139,6 +141,7 @@ public final class RaftHost implements AutoCloseable {
             node.close();
             throw failure;
         }
+        bounds.add(node.machinery);
         nodes.put(group, node);
         return node;
     }
@@ -164,6 +167,7 @@ public final class RaftHost implements AutoCloseable {
     public void stop(String group) {
         RaftNode node = nodes.remove(group);
         if (node != null) {
+            bounds.remove(node.machinery);
             node.close();
         }
     }

@@ -63,7 +63,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     private final NodeDescription description;
     private final NodeId id;
     private final NodeLife life;
-    private final NodeMachinery machinery;
+    final NodeMachinery machinery;
     private final RaftDriver driver;
     private final MembershipWatch membership;
     /** Requests of {@link #propose} and its like, until the application has heard of the answer. */

@@ -1,0 +1,64 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.Clock;
+import io.balsa.raft.threads.TaskRunner;
+import io.balsa.raft.threads.TaskSlot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/** What the nodes of a host may hold together. Thread-safe. */
+final class HostBounds {
+    private static final Log LOG = Log.of(HostBounds.class);
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    private final TaskRunner runner;
+    private final Clock clock;
+    private final List<Bound> bounds = new ArrayList<>();
+
+    private record Bound(
+            Reclaimer reclaimer,
+            ToLongFunction<NodeMachinery> bytes,
+            Function<NodeMachinery, CompletableFuture<?>> release) {}
+
+    HostBounds(TaskRunner runner, Clock clock) {
+        this.runner = runner;
+        this.clock = clock;
+        // Each bound has a row in docs/limits.md.
+    }
+
+    private void bound(
+            String name,
+            long limitBytes,
+            ToLongFunction<NodeMachinery> bytes,
+            Function<NodeMachinery, CompletableFuture<?>> release) {
+        TaskSlot slot = runner.slot(name);
+        Reclaimer reclaimer = new Reclaimer(limitBytes, clock, slot);
+        slot.start(
+                reclaimer,
+                failure -> LOG.error(
+                        "the {} of this host's groups are no longer bounded together; restart it", name, failure));
+        bounds.add(new Bound(reclaimer, bytes, release));
+    }
+
+    /** Adds a node that has started. */
+    void add(NodeMachinery node) {
+        List<Runnable> onUse = bounds.stream()
+                .map(bound -> bound.reclaimer()
+                        .add(
+                                node,
+                                () -> node.applier.isStopping()
+                                        ? 0
+                                        : bound.bytes().applyAsLong(node),
+                                () -> bound.release().apply(node)))
+                .toList();
+        node.applier.onApplied(() -> onUse.forEach(Runnable::run));
+    }
+
+    void remove(NodeMachinery node) {
+        bounds.forEach(bound -> bound.reclaimer().remove(node));
+    }
+}

@@ -315,9 +315,9 @@ final class RaftLog {
         }
     }
 
-    /** Notes that a snapshot is durable, and that the entries below an index are no longer needed. */
+    /** Notes that a snapshot is durable, and that the entries below an index are no longer needed. The latest may come again with a higher index. */
     void snapshotTaken(SnapshotMetadata metadata, long mayCompactBelow) {
-        if (metadata.index() <= snapshotIndex()) {
+        if (metadata.index() < snapshotIndex()) {
             return;
         }
         Invariant.check(

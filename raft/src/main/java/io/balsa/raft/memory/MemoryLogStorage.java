@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Keeps the log until the process ends. For tests, and for groups that may lose their state when all their servers stop. */
 public final class MemoryLogStorage implements LogStorage {
-    private final List<LogEntry> entries = new ArrayList<>();
+    private final ArrayList<LogEntry> entries = new ArrayList<>();
     /** For each entry and for the end of the log, the total size of all entries before it, also of deleted ones. */
     private long[] bytesBefore = new long[1];
 
@@ -81,6 +81,10 @@ public final class MemoryLogStorage implements LogStorage {
         entries.subList(0, deleted).clear();
         System.arraycopy(bytesBefore, deleted, bytesBefore, 0, entries.size() + 1);
         firstIndex = firstIndexToKeep;
+        if (entries.size() < bytesBefore.length / 8) {
+            entries.trimToSize();
+            bytesBefore = Arrays.copyOf(bytesBefore, entries.size() + 1);
+        }
     }
 
     @Override

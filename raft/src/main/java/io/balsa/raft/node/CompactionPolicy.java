@@ -10,6 +10,7 @@ package io.balsa.raft.node;
  *   <li>The default {@code maxLogBytes} and {@code maxLogEntries} cause no snapshot before the new entries are as large as the last one.
  *       So snapshots write about one byte per byte of log, whatever the size of the state.
  *   <li>The default {@code keptEntries} keeps fewer entries if they are large: at most half of the bytes between two snapshots.
+ *   <li>Groups of one host that have all three defaults also share a limit, at which they take snapshots earlier and keep less.
  * </ul>
  *
  * @param maxLogBytes a snapshot is taken when this many bytes of entries were applied since the last one

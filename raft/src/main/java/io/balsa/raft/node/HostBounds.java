@@ -28,6 +28,13 @@ final class HostBounds {
         this.runner = runner;
         this.clock = clock;
         // Each bound has a row in docs/limits.md.
+        bound(
+                "logs",
+                LogRetention.HOST_BYTES,
+                node -> node.snapshotWriter
+                        .map(writer -> writer.retention().chargedBytes(HEAP_BYTES / 16))
+                        .orElse(0L),
+                node -> node.snapshotWriter.orElseThrow().trimLog(node.applier::lastApplied));
     }
 
     private void bound(

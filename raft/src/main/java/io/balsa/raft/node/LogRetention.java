@@ -3,10 +3,12 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Bounds the log in terms of the state's size: applies a {@link CompactionPolicy} to the actual sizes of the log and of the latest
@@ -20,6 +22,9 @@ final class LogRetention {
     /** A log in memory that has a few large entries is not compacted before it has this size. */
     static final long MIN_COSTLY_BYTES = 8L << 20;
 
+    /** For the logs of all groups of a host. One group alone stays below it. */
+    static final long HOST_BYTES = 128L << 20;
+
     private final CompactionPolicy policy;
     private final LogStorage log;
     private final SnapshotStorage snapshots;
@@ -27,6 +32,10 @@ final class LogRetention {
     // Copies, since the storage holds its lock while it waits for the disk.
     private volatile long snapshotIndex;
     private volatile long snapshotBytes;
+    private volatile SnapshotMetadata snapshot;
+
+    /** The host has no space for the entries below this index, even if a follower lacks them. */
+    private volatile long trimmedBelow;
 
     LogRetention(CompactionPolicy policy, LogStorage log, SnapshotStorage snapshots) {
         this.policy = policy;
@@ -41,6 +50,7 @@ final class LogRetention {
     }
 
     private void note(SnapshotDescription latest) {
+        snapshot = latest.metadata();
         snapshotBytes = latest.sizeBytes();
         snapshotIndex = latest.metadata().index();
     }
@@ -74,11 +84,40 @@ final class LogRetention {
 
     /** The first index that stays in the log after a snapshot. */
     long firstIndexToKeep(long index) {
-        long low = policy.firstIndexToKeep(index);
-        if (!policy.limitsKeptBytes()) {
-            return low;
+        long first = policy.firstIndexToKeep(index);
+        return policy.limitsKeptBytes() ? firstIndexWithin(first, index, intervalBytes() / 2) : first;
+    }
+
+    /**
+     * What counts toward {@link #HOST_BYTES}. Twice the state's size is free, so that snapshots cost less than the log that they delete. So is the log
+     * of a policy that the application has chosen.
+     *
+     * @param maxHeapBytes the limit for logs in memory, which count accordingly more
+     */
+    long chargedBytes(long maxHeapBytes) {
+        if (!policy.equals(CompactionPolicy.DEFAULT)) {
+            return 0;
         }
-        long maxBytes = intervalBytes() / 2;
+        long bytes = Math.max(0, log.sizeInBytes(1, Long.MAX_VALUE) - 2 * Math.max(snapshotBytes, checkpointBytes()));
+        return snapshots.costlyLogBytes() == Long.MAX_VALUE
+                ? bytes
+                : Math.max(bytes, bytes * HOST_BYTES / maxHeapBytes);
+    }
+
+    /** Keeps a quarter of the log before the latest snapshot. Empty without one, or if it was received and is not installed yet. */
+    Optional<Input.SnapshotTaken> trim(long appliedIndex) {
+        SnapshotMetadata latest = snapshot;
+        if (latest == null || latest.index() > appliedIndex) {
+            return Optional.empty();
+        }
+        long maxBytes = Math.max(checkpointBytes(), log.sizeInBytes(1, latest.index()) / 4);
+        long below = firstIndexWithin(1, latest.index(), maxBytes);
+        trimmedBelow = below;
+        return Optional.of(new Input.SnapshotTaken(latest, below, true));
+    }
+
+    private long firstIndexWithin(long minIndex, long index, long maxBytes) {
+        long low = minIndex;
         long high = index + 1;
         while (low < high) {
             long middle = low + (high - low) / 2;
@@ -123,7 +162,7 @@ final class LogRetention {
     Input.SnapshotTaken spare(List<MemberProgress> followers, long firstIndex, Input.SnapshotTaken taken) {
         long below = taken.compactBelow();
         for (MemberProgress follower : checkpointBytes() > 0 ? followers : List.<MemberProgress>of()) {
-            if (follower.matchIndex() + 1 >= firstIndex && !isObsolete(follower.matchIndex())) {
+            if (follower.matchIndex() + 1 >= Math.max(firstIndex, trimmedBelow) && !isObsolete(follower.matchIndex())) {
                 below = Math.min(below, follower.matchIndex() + 1);
             }
         }

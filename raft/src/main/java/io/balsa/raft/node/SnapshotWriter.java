@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * Writes the snapshots that the applier has cut. Only when a snapshot is durable may the log delete the entries before it. If the disk
@@ -84,6 +85,12 @@ final class SnapshotWriter implements Task {
         CompletableFuture<Long> done = requests.add(minIndex);
         settleRequests();
         return done;
+    }
+
+    /** Deletes most of the log, after a snapshot unless the latest one is current. From any thread. */
+    CompletableFuture<?> trimLog(LongSupplier appliedIndex) {
+        return request(appliedIndex.getAsLong())
+                .thenRun(() -> retention.trim(appliedIndex.getAsLong()).ifPresent(reports::add));
     }
 
     private void settleRequests() {

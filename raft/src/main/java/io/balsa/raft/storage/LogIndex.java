@@ -97,6 +97,9 @@ final class LogIndex {
         if (from > to) {
             return 0;
         }
+        if (from == firstIndex && to == lastIndex) {
+            return bytes;
+        }
         long total = 0;
         for (int record = recordOf(from), last = recordOf(to); record <= last; record++) {
             total += lengths[record];
@@ -142,10 +145,7 @@ final class LogIndex {
         long first = entries.get(0).index();
         truncateFrom(first);
         if (records == firstIndexes.length) {
-            int capacity = records * 2;
-            firstIndexes = Arrays.copyOf(firstIndexes, capacity);
-            places = Arrays.copyOf(places, capacity);
-            lengths = Arrays.copyOf(lengths, capacity);
+            resize();
         }
         firstIndexes[records] = first;
         places[records] = place;
@@ -157,6 +157,13 @@ final class LogIndex {
         if (offsets != null) {
             appendOffsets(entries);
         }
+    }
+
+    private void resize() {
+        int capacity = Math.max(INITIAL_CAPACITY, records * 2);
+        firstIndexes = Arrays.copyOf(firstIndexes, capacity);
+        places = Arrays.copyOf(places, capacity);
+        lengths = Arrays.copyOf(lengths, capacity);
     }
 
     private void appendTermsAndConfigurations(Entries entries) {
@@ -222,6 +229,7 @@ final class LogIndex {
         removeFirst(places, records, gone);
         System.arraycopy(lengths, gone, lengths, 0, records - gone);
         records = removeFirst(firstIndexes, records, gone);
+        resize();
         int goneRuns = floor(runStarts, runs, index);
         removeFirst(runTerms, runs, goneRuns);
         runs = removeFirst(runStarts, runs, goneRuns);
@@ -242,6 +250,7 @@ final class LogIndex {
     synchronized void reset(long index) {
         records = 0;
         bytes = 0;
+        resize();
         runs = 0;
         configurations.clear();
         firstIndex = index;

@@ -148,6 +148,21 @@ class CheckpointLogLimitTest {
     }
 
     @Test
+    void aHostKeepsNoMoreForAFollowerThanACheckpointCosts() {
+        makeCheckpoint();
+        log.setBytesPerEntry(retention.checkpointBytes());
+        advance();
+        advance();
+        List<MemberProgress> followers =
+                List.of(new MemberProgress(FOLLOWER, true, 1, false, "REPLICATE", 0, 0, false));
+
+        assertThat(retention
+                        .spare(followers, 1, retention.trim(3).orElseThrow())
+                        .compactBelow())
+                .isEqualTo(3);
+    }
+
+    @Test
     void aSenderThatIgnoresARejectionIsNotAskedForTheSameFilesAgain() throws IOException {
         makeCheckpoint();
         onVerify = () -> {

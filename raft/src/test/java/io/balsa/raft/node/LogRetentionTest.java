@@ -6,6 +6,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.port.ClientResponse;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The size of the log is bounded in terms of the state's size. All entries share one array, so a large log costs the test nothing. */
@@ -30,6 +31,38 @@ class LogRetentionTest {
     void largeEntriesBeforeASnapshotAreKeptUpToHalfOfTheInterval() {
         SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
         assertThat(write(node, 1_200)).isBetween(94 * MIB, 96 * MIB);
+    }
+
+    @Test
+    void aHostTrimsAnIdleLogRepeatedlyWithOneSnapshot() {
+        SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
+        write(node, 64);
+
+        for (int kept : new int[] {16, 4, 1}) {
+            CompletableFuture<?> trimmed =
+                    node.parts.snapshotWriter.orElseThrow().trimLog(node.parts.applier::lastApplied);
+            node.run();
+            assertThat(trimmed).isCompleted();
+            assertThat(log.lastIndex() + 1 - log.firstIndex()).isEqualTo(kept);
+        }
+
+        assertThat(snapshots.published()).isEqualTo(1);
+        write(SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots), 1);
+    }
+
+    @Test
+    void aHostIsNotChargedForAChosenPolicyOrTwiceTheState() {
+        SteppedNode node = SteppedNode.leader(CompactionPolicy.DEFAULT, log, snapshots);
+        node.machine.stateBytes = 1 << 20;
+        write(node, 140);
+        LogRetention retention = node.parts.snapshotWriter.orElseThrow().retention();
+
+        assertThat(node.logBytes() - retention.chargedBytes(MIB)).isBetween(2 * MIB, 3 * MIB);
+        assertThat(new LogRetention(new CompactionPolicy(MIB, 1, 1), log, snapshots).chargedBytes(MIB))
+                .isZero();
+        assertThat(retention.trim(snapshots.latestIndex() - 1))
+                .as("not installed yet")
+                .isEmpty();
     }
 
     @Test

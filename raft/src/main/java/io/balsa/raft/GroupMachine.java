@@ -161,6 +161,16 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     }
 
     @Override
+    public long resultBytes() {
+        return sessions.resultBytes();
+    }
+
+    @Override
+    public void dropResults() {
+        sessions.dropResults();
+    }
+
+    @Override
     public void onTerm(long term, long firstIndex) {
         listeners.termApplied(term, firstIndex);
     }

@@ -57,7 +57,7 @@ final class EntryWindow {
     void append(LogEntry entry) {
         Invariant.check(entry.index() == lastIndex() + 1, "entry %d follows entry %d", entry.index(), lastIndex());
         if (size == ring.length) {
-            grow();
+            resize();
         }
         int slot = slot(entry.index());
         end += entry.sizeInBytes();
@@ -125,16 +125,17 @@ final class EntryWindow {
         return low;
     }
 
-    private void grow() {
-        LogEntry[] largerRing = new LogEntry[ring.length * 2];
-        long[] largerEnds = new long[largerRing.length];
+    /** Moves the entries to the smallest ring that has a free slot. */
+    void resize() {
+        LogEntry[] newRing = new LogEntry[Math.max(INITIAL_CAPACITY, Integer.highestOneBit(size) * 2)];
+        long[] newEnds = new long[newRing.length];
         for (long index = firstIndex; index <= lastIndex(); index++) {
-            int slot = (int) (index & (largerRing.length - 1));
-            largerRing[slot] = ring[slot(index)];
-            largerEnds[slot] = ends[slot(index)];
+            int slot = (int) (index & (newRing.length - 1));
+            newRing[slot] = ring[slot(index)];
+            newEnds[slot] = ends[slot(index)];
         }
-        ring = largerRing;
-        ends = largerEnds;
+        ring = newRing;
+        ends = newEnds;
     }
 
     private int slot(long index) {

@@ -134,6 +134,11 @@ public final class RaftCore {
         return server.log.heldBytes();
     }
 
+    /** Evicts up to three quarters of the entries in memory, as far as they are durable and given out to be applied. */
+    public void trimCache() {
+        server.log.trimCache();
+    }
+
     /** The leader's state of every other member, ordered by name. Empty in every other role. */
     public List<MemberProgress> progress() {
         return server.isLeader() ? replication.progress() : List.of();

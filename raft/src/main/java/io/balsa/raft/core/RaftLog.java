@@ -418,8 +418,17 @@ final class RaftLog {
      * @param neededFrom the first entry that a follower may need soon
      */
     void release(long neededFrom) {
+        release(neededFrom, SPARE_BYTES);
+    }
+
+    void trimCache() {
+        release(Long.MAX_VALUE, window.bytes() / 4);
+        window.resize();
+    }
+
+    private void release(long neededFrom, long spareBytes) {
         long upTo = Math.min(neededFrom - 1, Math.min(persistedIndex, givenOutIndex));
-        while (window.bytes() > SPARE_BYTES && window.firstIndex() <= upTo) {
+        while (window.bytes() > spareBytes && window.firstIndex() <= upTo) {
             window.evictFirst();
         }
     }

@@ -75,6 +75,14 @@ public interface HostedMachine extends StateMachine {
         return false;
     }
 
+    /** The heap of the results that are stored for retries. Any thread may ask, and may get an older value. */
+    default long resultBytes() {
+        return 0;
+    }
+
+    /** Drops those results. */
+    default void dropResults() {}
+
     /** Called when a leader's first entry is applied, and with it all entries of earlier terms. Must not block. */
     default void onTerm(long term, long firstIndex) {}
 

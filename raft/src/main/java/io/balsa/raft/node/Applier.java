@@ -51,6 +51,8 @@ final class Applier implements Task {
 
     private record TakeSnapshot() implements Work {}
 
+    private record Run(Runnable action) implements Work {}
+
     private static final int MAX_WORK_PER_TURN = 256;
     private static final int MAX_READS_AT_ONCE = 256;
 
@@ -176,6 +178,11 @@ final class Applier implements Task {
     /** Takes a snapshot of the present state, unless one is being written or the last attempt failed a moment ago. From any thread. */
     void takeSnapshot() {
         submit(new TakeSnapshot());
+    }
+
+    /** Runs a quick action between two entries. From any thread. */
+    void execute(Runnable action) {
+        submit(new Run(action));
     }
 
     /** Ends the proposals of terms below this one that are not committed. Their outcome is unknown. */
@@ -348,6 +355,8 @@ final class Applier implements Task {
             } else if (next instanceof Validate validate) {
                 activities.run(Part.RESTORE, true, validate.action());
                 restoring.decrementAndGet();
+            } else if (next instanceof Run run) {
+                run.action().run();
             } else if (next instanceof TakeSnapshot) {
                 snapshots.request();
             } else if (next instanceof LeadershipEnded ended) {

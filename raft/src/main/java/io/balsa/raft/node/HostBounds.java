@@ -27,6 +27,10 @@ final class HostBounds {
     HostBounds(TaskRunner runner, Clock clock) {
         this.runner = runner;
         this.clock = clock;
+
+        bound("entry caches", HEAP_BYTES / 16, node -> node.driver.heldBytes(), NodeMachinery::trimCache);
+        bound("stored results", HEAP_BYTES / 8, NodeMachinery::resultBytes, NodeMachinery::dropResults);
+
         // Each bound has a row in docs/limits.md.
         bound(
                 "logs",

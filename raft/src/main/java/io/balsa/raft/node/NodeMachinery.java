@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -52,6 +53,7 @@ final class NodeMachinery {
     private final TaskRunner runner;
     private final DriverWatch watch;
     private final MemoryLimits limits;
+    private final Reports reports;
     private final Optional<SnapshotMetadata> restored;
     private final Configuration initialMembers;
 
@@ -72,7 +74,7 @@ final class NodeMachinery {
         }
         initialMembers = initialMembers();
         TaskSlot driverSlot = slot("raft", TaskKind.DRIVER);
-        Reports reports = new Reports(driverSlot);
+        reports = new Reports(driverSlot);
         AppendedProposals proposals = new AppendedProposals(this::leaderHint);
         Optional<GroupSync> groupSync = node.log.shared().flatMap(node.groupSyncs);
         // A log writer that leaves the sync to GroupSync rarely blocks: to reset its log, or when all groups together
@@ -179,6 +181,19 @@ final class NodeMachinery {
         MemoryShare snapshots = budget.share(MemoryBudget.Use.SNAPSHOTS);
         snapshotWriter.ifPresent(writer -> snapshots.measure(writer::retainedBytes));
         transfer.ifPresent(present -> snapshots.measure(present::heldBytes));
+    }
+
+    CompletableFuture<?> trimCache() {
+        reports.requestTrim();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    long resultBytes() {
+        return node.stateMachine instanceof HostedMachine hosted ? hosted.resultBytes() : 0;
+    }
+
+    CompletableFuture<?> dropResults() {
+        return CompletableFuture.runAsync(((HostedMachine) node.stateMachine)::dropResults, applier::execute);
     }
 
     private void announce(Ready.RoleChange change) {

@@ -413,6 +413,9 @@ final class RaftDriver implements Task {
             core.step(new Input.Applied(applied));
             work++;
         }
+        if (reports.takeTrimRequest()) {
+            core.trimCache();
+        }
         Input report;
         while (work < MAX_EVENTS_PER_TURN && (report = reports.poll()) != null) {
             work++;

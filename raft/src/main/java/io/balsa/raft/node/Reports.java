@@ -4,6 +4,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.threads.Signal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Passes reports of a node's other tasks to the driver, which gives them to the core. It needs no limit: each report answers a request of
@@ -12,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class Reports {
     private final Queue<Input> queue = new ConcurrentLinkedQueue<>();
     private final Signal driver;
+    private final AtomicBoolean isTrimRequested = new AtomicBoolean();
 
     Reports(Signal driver) {
         this.driver = driver;
@@ -21,6 +23,16 @@ final class Reports {
     void add(Input report) {
         queue.offer(report);
         driver.signal();
+    }
+
+    /** Reports that the host needs the memory of the cached entries. From any thread. */
+    void requestTrim() {
+        isTrimRequested.set(true);
+        driver.signal();
+    }
+
+    boolean takeTrimRequest() {
+        return isTrimRequested.get() && isTrimRequested.getAndSet(false);
     }
 
     /** Removes the next report; null if there is none. For the driver only. */

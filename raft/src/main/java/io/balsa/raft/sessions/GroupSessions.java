@@ -182,7 +182,13 @@ public final class GroupSessions {
         }
     }
 
-    long resultBytes() {
+    /** Drops all results. A retry still learns that its command was applied. */
+    public void dropResults() {
+        sessions.values().forEach(session -> session.table.clear());
+    }
+
+    /** The heap of the results. Another thread may get an older value. */
+    public long resultBytes() {
         return results.usedBytes() + (long) results.uses() * HEAP_BYTES_PER_RESULT;
     }
 

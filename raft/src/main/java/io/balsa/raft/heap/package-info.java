@@ -1,2 +1,2 @@
-/** How the threads of clients survive a full heap, for Balsa's own modules. */
+/** How the threads of clients survive a full heap, and how groups share it, for Balsa's own modules. */
 package io.balsa.raft.heap;

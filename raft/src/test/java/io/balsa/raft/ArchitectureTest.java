@@ -103,7 +103,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NODE_KNOWS_NO_ADAPTER =
-            ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, SESSIONS, MEMBERS, NODE);
+            ours(NODE, CORE, PORT, HEALTH, THREADS, HOSTED, HEAP, SESSIONS, MEMBERS, NODE);
 
     @ArchTest
     static final ArchRule MEMBERS_KNOW_NO_NODE = ours(MEMBERS, CORE, PORT, MEMBERS);

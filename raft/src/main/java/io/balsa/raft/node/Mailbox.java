@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.threads.Signal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -9,6 +10,9 @@ import java.util.function.ToLongFunction;
 
 /** A queue from many threads to one, limited in count and in bytes. It signals its reader. */
 final class Mailbox<T> {
+    /** Heartbeats and votes are smaller, and never wait for other groups. */
+    private static final long MIN_SHARED_BYTES = 1 << 10;
+
     /** Linked, so that the mailbox of an idle group takes no memory. The queues of Agrona would need JVM flags. */
     private final Queue<T> queue = new ConcurrentLinkedQueue<>();
 
@@ -18,6 +22,8 @@ final class Mailbox<T> {
     private final Signal reader;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
+    private volatile SharedLimit.Account host = SharedLimit.NONE.newAccount();
+    private volatile boolean isClosed;
 
     /**
      * @param capacity how many items it holds
@@ -30,16 +36,32 @@ final class Mailbox<T> {
         this.reader = reader;
     }
 
+    /** Also charges large items to a limit of the host. Call this before the first item. */
+    void shareWith(SharedLimit limit) {
+        host = limit.newAccount();
+    }
+
+    /** Discards all items, including later ones. */
+    void close() {
+        isClosed = true;
+        while (poll() != null) {
+            // Releases its charge.
+        }
+    }
+
     /** Adds an item; false if it is full. Never blocks. */
     boolean offer(T item) {
         long size = sizeOf.applyAsLong(item);
         int newCount = count.incrementAndGet();
         long newBytes = bytes.addAndGet(size);
-        if (newCount > capacity || newBytes > maxBytes) {
+        if ((size >= MIN_SHARED_BYTES && !host.charge(size)) || newCount > capacity || newBytes > maxBytes) {
             release(size);
             return false;
         }
         queue.add(item);
+        if (isClosed) {
+            close();
+        }
         reader.signal();
         return true;
     }
@@ -61,5 +83,8 @@ final class Mailbox<T> {
     private void release(long size) {
         count.decrementAndGet();
         bytes.addAndGet(-size);
+        if (size >= MIN_SHARED_BYTES) {
+            host.release(size);
+        }
     }
 }

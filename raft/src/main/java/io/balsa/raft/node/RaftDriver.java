@@ -83,7 +83,7 @@ final class RaftDriver implements Task {
     private final MembershipWatch membership;
     private final Consumer<Ready.RoleChange> onRoleChange;
 
-    private final Mailbox<PeerEvent> peers;
+    final Mailbox<PeerEvent> peers;
     private final DriverRequests clients;
 
     private final Signal wakeup;

@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.GroupTransports;
@@ -48,6 +49,7 @@ public final class RaftHost implements AutoCloseable {
     private final GroupTransports transports;
     private final Clock clock;
     private final SharedTaskRunner runner;
+    private final SharedLimit inboxes = new SharedLimit(Runtime.getRuntime().maxMemory() / 8);
     private final Runnable flushAll;
     private final ProcessHold hold;
     private final SnapshotBudget snapshots;
@@ -135,6 +137,7 @@ public final class RaftHost implements AutoCloseable {
             throw failure;
         }
         RaftNode node = described.build();
+        node.machinery.driver.peers.shareWith(inboxes);
         try {
             node.start();
         } catch (RuntimeException | Error failure) {

@@ -458,6 +458,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         machinery.snapshotWriter.ifPresent(SnapshotWriter::stop);
         machinery.applier.stop();
         machinery.tasks.stop();
+        driver.peers.close();
         machinery.admission.close(reason);
     }
 

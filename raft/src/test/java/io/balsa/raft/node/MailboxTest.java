@@ -2,12 +2,30 @@ package io.balsa.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.heap.SharedLimit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("case-88")
 class MailboxTest {
     private final Mailbox<String> mailbox = new Mailbox<>(16, 100, String::length, () -> {});
+
+    @Test
+    void aFullHostDropsOnlyLargeItemsUntilAMailboxCloses() {
+        SharedLimit host = new SharedLimit(4_000);
+        Mailbox<Long> halted = new Mailbox<>(16, 10_000, Long::longValue, () -> {});
+        Mailbox<Long> other = new Mailbox<>(16, 10_000, Long::longValue, () -> {});
+        halted.shareWith(host);
+        other.shareWith(host);
+
+        assertThat(halted.offer(4_000L)).isTrue();
+        assertThat(other.offer(4_000L)).isFalse();
+        assertThat(other.offer(PeerEvent.OVERHEAD_BYTES)).isTrue();
+
+        halted.close();
+        halted.offer(4_000L);
+        assertThat(other.offer(4_000L)).isTrue();
+    }
 
     @Test
     void isBoundedInCount() {

@@ -30,9 +30,13 @@ public final class SharedLimit {
 
         private Account() {}
 
+        public boolean isLimited() {
+            return limitBytes != Long.MAX_VALUE;
+        }
+
         /** Charges bytes, even beyond the limit; {@link #release} must follow. Returns false if there was no capacity. */
         public boolean charge(long bytes) {
-            if (limitBytes == Long.MAX_VALUE) {
+            if (!isLimited()) {
                 return true;
             }
             long ofGroup = own.getAndAdd(bytes);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts members of groups in a temporary directory, and closes them after each test. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 abstract class GroupFixture {
-    static final Duration TIMEOUT = TestTimeouts.DEFAULT;
+    /** From the constant, since a child JVM lacks the launcher that {@link TestTimeouts} needs. */
+    static final Duration TIMEOUT = Duration.ofSeconds(TestTimeouts.DEFAULT_SECONDS);
 
     final List<AutoCloseable> open = new ArrayList<>();
 

@@ -34,6 +34,7 @@ class LimitsDocumentTest {
     private record Row(String name, String value, String withSmallestHeap) {}
 
     private final List<Row> rows = Repository.lines("docs/limits.md").stream()
+            .takeWhile(line -> !line.equals("## Many groups"))
             .filter(line -> line.startsWith("| ") && !line.startsWith("| **"))
             .skip(1)
             .map(line -> line.split("\\|", -1))

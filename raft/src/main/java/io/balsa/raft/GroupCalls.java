@@ -1,11 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.client.BusyException;
-import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -13,7 +10,6 @@ import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * The calls of an application to its group. Commands first go to this node, and then to the leader that this node
@@ -25,10 +21,6 @@ final class GroupCalls implements AutoCloseable {
 
     private static final String CLOSED = "the node was closed";
 
-    /** The heap of a call besides its bytes. */
-    private static final int CALL_BYTES = 512;
-
-    private final SharedLimit.Account host;
     private final RaftClient commands;
     private final RaftClient reads;
     private final MemberChanges memberChanges;
@@ -36,7 +28,6 @@ final class GroupCalls implements AutoCloseable {
 
     /** @param group the name under which the other members know the group */
     GroupCalls(GroupPort port, String group) {
-        host = port.calls().newAccount();
         // The service of this node, which may start later.
         RaftService node = port.clients().service(group);
         commands = RaftClient.builder()
@@ -68,37 +59,12 @@ final class GroupCalls implements AutoCloseable {
     }
 
     CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
-        return charged(command, () -> session.propose(command, timeout));
+        return session.propose(command, timeout);
     }
 
     /** Sends a query. The future completes when the query was answered. */
     CompletableFuture<?> read(ReadConsistency consistency, byte[] query, Duration timeout) {
-        return charged(query, () -> session.read(consistency, query, timeout));
-    }
-
-    private CompletableFuture<byte[]> charged(byte[] request, Supplier<CompletableFuture<byte[]>> call) {
-        if (!host.isLimited()) {
-            return call.get();
-        }
-        long bytes = (long) CALL_BYTES + request.length;
-        CompletableFuture<byte[]> started;
-        try {
-            started = host.charge(bytes)
-                    ? call.get()
-                    : CompletableFuture.failedFuture(
-                            new BusyException(
-                                    "the call was not applied: the groups of this host have too many bytes in flight; wait for responses, or raise the heap (-Xmx)"));
-        } catch (RuntimeException | Error failure) {
-            host.release(bytes);
-            throw failure;
-        }
-        // A future of its own, so that the bytes are released before the caller continues, and not when it cancels.
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = started.whenComplete((value, failure) -> {
-            host.release(bytes);
-            Futures.complete(result, value, failure);
-        });
-        return result;
+        return session.read(consistency, query, timeout);
     }
 
     /** Changes the members. The future completes when the change is in effect. */

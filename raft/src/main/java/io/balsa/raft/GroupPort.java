@@ -7,7 +7,6 @@ import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
-import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.GroupLinks;
@@ -24,7 +23,6 @@ import java.util.function.Consumer;
  * The parts that all groups of a process share for calls of the application and of other members.
  *
  * @param address where the other members reach this process
- * @param calls limits the application's commands and reads in flight
  * @param clients accepts the commands that other members pass on
  * @param links pass commands on to the other members
  * @param tls of the connections to and from the other members
@@ -35,7 +33,6 @@ import java.util.function.Consumer;
  */
 record GroupPort(
         String address,
-        SharedLimit calls,
         GroupClients clients,
         GroupLinks links,
         Tls tls,
@@ -68,7 +65,6 @@ record GroupPort(
         parts.keep("read threads", reads::close);
         return new GroupPort(
                 identity.clientAddress(),
-                description instanceof RaftGroups.Builder ? new SharedLimit(heap.heapBytes() / 3) : SharedLimit.NONE,
                 new GroupClients(identity, limits, capacity),
                 parts.keep(
                         "links",

@@ -1,9 +1,7 @@
 package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.client.BusyException;
 import io.balsa.raft.storage.ChildJvm;
 import io.balsa.raft.storage.GroupLayout;
 import java.io.DataInput;
@@ -11,7 +9,6 @@ import java.io.DataOutput;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -27,12 +24,12 @@ class HostBoundsTest extends GroupFixture {
 
     /** Counts its commands. The empty one has a large result. */
     private static final class Counter implements ReplicatedState {
-        volatile CompletableFuture<?> gate = CompletableFuture.completedFuture(null);
+
         long count;
 
         @Override
         public byte[] apply(byte[] command) {
-            gate.join();
+
             count++;
             return new byte[command.length == 0 ? 100_000 : 8];
         }
@@ -62,14 +59,7 @@ class HostBoundsTest extends GroupFixture {
 
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({
-        "thousandGroups, 1",
-        "thousandGroups, 8",
-        "smallCommands, 2",
-        "largeResults, 2",
-        "hostDown, 2",
-        "hungGroups, 1"
-    })
+    @CsvSource({"thousandGroups, 1", "thousandGroups, 8", "smallCommands, 2", "largeResults, 2", "hostDown, 2"})
     void staysWithinItsBoundsAtScale(String scenario, int cpus) throws Exception {
         staysWithinItsBounds(scenario, cpus);
     }
@@ -79,7 +69,6 @@ class HostBoundsTest extends GroupFixture {
         test.data = Path.of(arguments[1]);
         try {
             switch (arguments[0]) {
-                case "hungGroups" -> test.hungGroups();
                 case "hundredGroups" -> test.bursts(100, 60, 100_000);
                 case "thousandGroups" -> test.bursts(1_000, 50, 20_000);
                 case "smallCommands" -> test.bursts(1_000, 3_000, 8);
@@ -138,28 +127,6 @@ class HostBoundsTest extends GroupFixture {
         awaitSmallLog("n2");
 
         assertCounts(start(open(members, "n3"), 30), 300);
-    }
-
-    private void hungGroups() throws Exception {
-        RaftGroups host = open(new Members("n1"), "n1");
-        CompletableFuture<?> gate = new CompletableFuture<>();
-        open.add(0, () -> gate.complete(null));
-        List<CompletableFuture<Void>> bursts = new ArrayList<>();
-        for (RaftGroup<Counter> group : start(host, 10)) {
-            get(group.read(counter -> counter)).gate = gate;
-            bursts.add(burst(group, 600, 100_000));
-        }
-        RaftGroup<Counter> other = host.start("other", Counter::new);
-        get(burst(other, 1, 1_000_000));
-
-        gate.complete(null);
-
-        for (CompletableFuture<Void> burst : bursts) {
-            assertThatThrownBy(() -> get(burst))
-                    .hasCauseInstanceOf(BusyException.class)
-                    .hasMessageContaining("-Xmx");
-        }
-        get(burst(other, 300, 100_000));
     }
 
     private static void assertCounts(List<RaftGroup<Counter>> groups, long count) throws Exception {

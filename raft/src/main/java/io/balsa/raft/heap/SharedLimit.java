@@ -30,13 +30,9 @@ public final class SharedLimit {
 
         private Account() {}
 
-        public boolean isLimited() {
-            return limitBytes != Long.MAX_VALUE;
-        }
-
         /** Charges bytes, even beyond the limit; {@link #release} must follow. Returns false if there was no capacity. */
         public boolean charge(long bytes) {
-            if (!isLimited()) {
+            if (limitBytes == Long.MAX_VALUE) {
                 return true;
             }
             long ofGroup = own.getAndAdd(bytes);

@@ -35,7 +35,7 @@ final class ConcurrentReads<M> implements AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
 
     private volatile boolean isClosed;
-    /** When a thread last took a read. */
+    /** When a thread last took a read, or the first one arrived after an idle time. */
     private volatile long takenNanos = System.nanoTime();
 
     /**
@@ -82,6 +82,9 @@ final class ConcurrentReads<M> implements AutoCloseable {
         if (pending.get() - THREADS >= maxWaiting) {
             read.complete(new BusyException(maxWaiting + " reads wait for the store (maxPendingReads)"));
             return;
+        }
+        if (pending.get() == 0) {
+            takenNanos = System.nanoTime();
         }
         waiting.add(new Waiting<>(read, completion));
         if (pending.incrementAndGet() <= THREADS) {

@@ -49,9 +49,14 @@ final class GroupSession {
         seenIndex.accumulateAndGet(index, Math::max);
     }
 
+    /** Rejects later commands. The future completes after the earlier ones. */
+    CompletableFuture<Void> beginDrain(String reason) {
+        return proposer.drain(reason);
+    }
+
     /** Rejects later commands, and waits for the earlier ones. */
     void drain(String reason, Duration timeout) {
-        if (!Uninterrupted.await(proposer.drain(reason), Durations.toNanos(timeout))) {
+        if (!Uninterrupted.await(beginDrain(reason), Durations.toNanos(timeout))) {
             LOG.warn("{} with commands that have not completed within {} ms; they fail", reason, timeout.toMillis());
         }
     }

@@ -28,6 +28,8 @@ import java.util.function.Function;
  * <p>Futures complete on the executor of the builder, and fail with the exceptions of {@link io.balsa.raft.client}.
  */
 public final class RaftGroupClient implements AutoCloseable {
+    private static final String CLOSED = "the client was closed";
+
     private final GroupSession session;
     private final Duration requestTimeout;
     private final OpenParts parts;
@@ -38,7 +40,11 @@ public final class RaftGroupClient implements AutoCloseable {
         this.requestTimeout = requestTimeout;
         RaftClient client = parts.keep("connections", connections.build());
         session = new GroupSession(client, client, Optional.empty());
-        parts.keep("commands", () -> session.drain("the client was closed", requestTimeout));
+        parts.keep("commands", () -> session.drain(CLOSED, requestTimeout));
+    }
+
+    void rejectCommands() {
+        CompletableFuture<Void> unused = session.beginDrain(CLOSED);
     }
 
     /**

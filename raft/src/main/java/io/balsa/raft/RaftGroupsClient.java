@@ -23,7 +23,11 @@ public final class RaftGroupsClient implements AutoCloseable {
         this.connections = connections;
         this.requestTimeout = requestTimeout;
         this.parts = parts;
-        parts.keep("groups", () -> groups.values().forEach(RaftGroupClient::close));
+        parts.keep("groups", () -> {
+            // So that the groups drain side by side.
+            groups.values().forEach(RaftGroupClient::rejectCommands);
+            groups.values().forEach(RaftGroupClient::close);
+        });
     }
 
     /**

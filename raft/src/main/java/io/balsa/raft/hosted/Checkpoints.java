@@ -75,6 +75,9 @@ public interface Checkpoints {
     /** The size of the latest checkpoint, or of the store while one is copied; 0 if none was made since the start. Never blocks. */
     long checkpointBytes();
 
+    /** The size of the store at its latest snapshot; 0 without one. Never blocks. */
+    long storeBytes();
+
     /**
      * Why this member can't send or receive a checkpoint, and what to do about it; empty once it has recovered. A leader with such a problem
      * still serves, but a follower that needs a checkpoint catches up only under another leader. Never blocks.

@@ -98,7 +98,7 @@ final class LogRetention {
         if (!policy.equals(CompactionPolicy.DEFAULT)) {
             return 0;
         }
-        long bytes = Math.max(0, log.sizeInBytes(1, Long.MAX_VALUE) - 2 * Math.max(snapshotBytes, checkpointBytes()));
+        long bytes = Math.max(0, log.sizeInBytes(1, Long.MAX_VALUE) - 2 * Math.max(snapshotBytes, storeBytes()));
         return snapshots.costlyLogBytes() == Long.MAX_VALUE
                 ? bytes
                 : Math.max(bytes, bytes * HOST_BYTES / maxHeapBytes);
@@ -110,10 +110,15 @@ final class LogRetention {
         if (latest == null || latest.index() > appliedIndex) {
             return Optional.empty();
         }
-        long maxBytes = Math.max(checkpointBytes(), log.sizeInBytes(1, latest.index()) / 4);
+        long maxBytes = Math.max(storeBytes(), log.sizeInBytes(1, latest.index()) / 4);
         long below = firstIndexWithin(1, latest.index(), maxBytes);
         trimmedBelow = below;
         return Optional.of(new Input.SnapshotTaken(latest, below, true));
+    }
+
+    /** What a follower of a state on disk must receive if its entries are gone. */
+    private long storeBytes() {
+        return snapshots instanceof Checkpoints store ? Math.max(store.storeBytes(), store.checkpointBytes()) : 0;
     }
 
     private long firstIndexWithin(long minIndex, long index, long maxBytes) {

@@ -45,6 +45,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     private final CheckpointProblems problems;
     private volatile Node node;
     private volatile long checkpointBytes;
+    private volatile long markedStoreBytes;
     private volatile boolean isStopping;
 
     /** Where the applier is copying the store to, or null. */
@@ -178,6 +179,11 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public long checkpointBytes() {
         return checkpointBytes;
+    }
+
+    @Override
+    public long storeBytes() {
+        return markedStoreBytes;
     }
 
     /** How long until the next attempt is due. An operator's backup does not wait for a backoff. */
@@ -501,6 +507,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
     @Override
     public void deleteOlder() {
         markers.deleteOlder();
+        markedStoreBytes = StoreDirectory.sizeOf(directory.store());
         deleteUnused();
     }
 

@@ -43,6 +43,7 @@ class CheckpointLogLimitTest {
     private static final long LIMIT = INTERVAL + LogRetention.MIN_SLACK_BYTES + CHECKPOINT_BYTES;
 
     private long nowNanos;
+    private Path storeFile;
     private Runnable onVerify = () -> {};
 
     private final class Store implements DiskState {
@@ -86,7 +87,14 @@ class CheckpointLogLimitTest {
 
     @BeforeEach
     void open(@TempDir Path data) {
-        machine = new DiskMachine<>(directory -> new Store(), new StoreDirectory(data, Syncer.DISK), "group", "");
+        machine = new DiskMachine<>(
+                directory -> {
+                    storeFile = directory.resolve("data");
+                    return new Store();
+                },
+                new StoreDirectory(data, Syncer.DISK),
+                "group",
+                "");
         storage = machine.open(log, new MemorySnapshotStorage());
         ((Checkpoints) storage).attach(new Checkpoints.Node(() -> 0, () -> {}, () -> {}, Runnable::run));
         retention = new LogRetention(new CompactionPolicy(INTERVAL, 1 << 20, 0), log, storage);
@@ -112,6 +120,20 @@ class CheckpointLogLimitTest {
         writer.doWork();
         ((Checkpoints) storage).work();
         return (Input.SnapshotTaken) reports.poll();
+    }
+
+    @Test
+    void aHostKeepsTheLogOfAStoreThatIsLargerAlsoWithoutACheckpoint() throws IOException {
+        advance();
+        LogRetention hosted = new LogRetention(CompactionPolicy.DEFAULT, log, storage);
+        log.setBytesPerEntry(CHECKPOINT_BYTES / 2);
+        assertThat(hosted.chargedBytes(LIMIT)).isPositive();
+
+        Files.write(storeFile, new byte[CHECKPOINT_BYTES]);
+        advance();
+
+        assertThat(hosted.chargedBytes(LIMIT)).isZero();
+        assertThat(hosted.trim(log.lastIndex()).orElseThrow().compactBelow()).isEqualTo(1);
     }
 
     private void makeCheckpoint() {

@@ -48,6 +48,9 @@ class WallClockTest {
                 .doNotHaveSimpleName("CertificateDates")
                 .and()
                 .doNotHaveSimpleName("RequestSpans")
+                .and()
+                // It picks the first index of a restored group, and is safe with a wrong clock.
+                .doNotHaveSimpleName("GenerationStart")
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -59,7 +62,8 @@ class WallClockTest {
     }
 
     /** Where people read the time of day, and nothing is decided by it. */
-    private static final Set<String> THOSE_THAT_SHOW_THE_TIME_OF_DAY = Set.of("LeaderHistory", "AuditLog");
+    private static final Set<String> THOSE_THAT_SHOW_THE_TIME_OF_DAY =
+            Set.of("LeaderHistory", "AuditLog", "BackupTransfer");
 
     @Test
     void onlyWhatPeopleReadHasTheTimeOfDay() {

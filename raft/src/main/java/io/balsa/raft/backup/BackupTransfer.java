@@ -7,6 +7,7 @@ import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.BackupWriter;
 import io.balsa.raft.storage.EncryptionKeys;
@@ -14,7 +15,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
@@ -42,7 +42,7 @@ public final class BackupTransfer {
         BackupFile.Origin origin = new BackupFile.Origin(
                 status.clusterId(),
                 status.id().name(),
-                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                SystemClock.INSTANCE.timeOfDay().truncatedTo(ChronoUnit.SECONDS).toString(),
                 group);
         try (BackupWriter writer = new BackupWriter(file, origin, keys)) {
             writer.copy(new Chunks(node, first));

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.balsa.raft.client.NotAppliedException} and {@link io.balsa.raft.client.OutcomeUnknownException}. A sum of more than
  * 64 bits is refused by {@link CounterOverflowException}; an {@code AtomicLong} would wrap around.
  *
- * <p>Blocking calls take at most the session's request timeout. Thread-safe.
+ * <p>A call fails when it has made no progress for the session's request timeout. Thread-safe.
  */
 public final class DistributedAtomicLong {
     private final Counters counters;

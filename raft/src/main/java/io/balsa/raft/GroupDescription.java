@@ -183,7 +183,10 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         return self();
     }
 
-    /** The timeout of calls that have none of their own. It includes the wait for a leader. Default: 10 s. */
+    /**
+     * The timeout of calls that have none of their own. It includes the wait for a leader. A slow link that is moving data extends it by up to
+     * 2 minutes. Default: 10 s.
+     */
     public B requestTimeout(Duration timeout) {
         requestTimeout = checkedTimeout(timeout);
         return self();

@@ -139,7 +139,8 @@ public final class RaftGroup<M> implements AutoCloseable {
      * <p>Until all members run a version of Balsa with this guarantee, commands may overtake each other, and a failover leaves outcomes unknown.
      *
      * @param command passed to {@link ReplicatedState#apply}; at most 1 MiB, unless the options say otherwise
-     * @param timeout after this time the future fails
+     * @param timeout after this time the future fails. It includes the wait behind earlier commands, but is suspended, for up to 2 minutes, while a
+     *     slow link to the leader is moving data
      * @return the result of the state. It completes after a majority has written the command to disk, and this member
      *     or the leader has applied it. It fails with a {@link NotAppliedException} if the command was certainly not
      *     applied and never will be, or with an {@link io.balsa.raft.client.OutcomeUnknownException}

@@ -128,7 +128,10 @@ public final class RaftGroupClient implements AutoCloseable {
             return this;
         }
 
-        /** The timeout of calls that have none of their own. It includes the wait for a leader. Default: 10 s. */
+        /**
+         * The timeout of calls that have none of their own. It includes the wait for a leader. A slow link that is moving data extends it by up to
+         * 2 minutes. Default: 10 s.
+         */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = GroupDescription.checkedTimeout(timeout);
             return this;

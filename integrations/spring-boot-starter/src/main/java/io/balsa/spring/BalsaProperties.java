@@ -95,7 +95,7 @@ public record BalsaProperties(
      * The session of this application.
      *
      * @param ttl The session, its locks and its services end when the cluster hears nothing of it for this time.
-     * @param requestTimeout How long one request may take, trying again included.
+     * @param requestTimeout How long a call may be without progress. It can take longer behind other calls, or on a slow link.
      * @param clientName As whom operators see this application; the name of the application and its process id unless set.
      */
     public record Session(

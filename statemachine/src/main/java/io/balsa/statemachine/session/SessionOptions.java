@@ -12,7 +12,7 @@ import java.util.Optional;
  * The options of a session. Immutable.
  *
  * @param ttl the time to live: the session expires if the cluster gets no command from it for this time
- * @param requestTimeout the longest time for a request with all its retries
+ * @param requestTimeout how long a call may be without progress; see {@link Builder#requestTimeout}
  * @param clientName the name of this client, which the cluster shows to operators
  * @param clusterId the id of the cluster; the session refuses other clusters. Empty accepts any cluster
  * @param keepAlive whether the session sends a keep-alive after a third of its time to live without a command

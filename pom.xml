@@ -505,6 +505,9 @@
               <include>io/balsa/cap/detection/DetectionOptions.java</include>
               <include>io/balsa/cap/detection/DetectionStrategy.java</include>
               <include>io/balsa/cap/gossip/Compression.java</include>
+              <include>io/balsa/cap/gossip/Copies.java</include>
+              <include>io/balsa/cap/gossip/GossipLimits.java</include>
+              <include>io/balsa/cap/gossip/core/MapOptions.java</include>
               <include>io/balsa/cap/gossip/core/MergeStrategy.java</include>
               <include>io/balsa/cap/map/**/*.java</include>
               <include>io/balsa/contracts/**/*.java</include>
@@ -531,15 +534,20 @@
               <include>io/balsa/raft/port/CommandFailedException.java</include>
               <include>io/balsa/raft/port/Credentials.java</include>
               <include>io/balsa/raft/port/DiskState.java</include>
+              <include>io/balsa/raft/port/MemberMessages.java</include>
               <include>io/balsa/raft/port/Verifiable.java</include>
               <include>io/balsa/raft/port/Verification.java</include>
               <include>io/balsa/raft/port/NodeStatus.java</include>
+              <include>io/balsa/raft/port/NotReadyException.java</include>
               <include>io/balsa/raft/port/ReadConsistency.java</include>
               <include>io/balsa/raft/port/Responses.java</include>
               <include>io/balsa/raft/port/StateMachine.java</include>
+              <include>io/balsa/raft/port/StorageException.java</include>
+              <include>io/balsa/raft/port/Transport.java</include>
               <include>io/balsa/raft/storage/EncryptionKey*.java</include>
               <include>io/balsa/raft/tls/TlsFileException.java</include>
               <include>io/balsa/raft/tls/TlsOptions.java</include>
+              <include>io/balsa/statemachine/CoordinationStateMachine.java</include>
               <include>io/balsa/statemachine/access/AccessEvent.java</include>
               <include>io/balsa/statemachine/access/AccessObserver.java</include>
               <include>io/balsa/statemachine/access/AuditLog.java</include>
@@ -556,7 +564,6 @@
               <exclude>io/balsa/raft/CutTransport.java</exclude>
               <exclude>io/balsa/raft/LocalNodes.java</exclude>
               <exclude>io/balsa/raft/LocalGroup.java</exclude>
-              <exclude>io/balsa/raft/ReplicatedStateMachine.java</exclude>
               <exclude>io/balsa/simulation/state/CrashPoints.java</exclude>
             </sourceFileExcludes>
             <!-- For the omitted types. Javadoc 17 crashes if it finds records on the source path instead. -->

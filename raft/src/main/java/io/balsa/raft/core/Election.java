@@ -21,9 +21,16 @@ final class Election {
      */
     private static final int LEARNER_DELAY_TIMEOUTS = 4;
 
+    /** Saving a vote takes two syncs, and a disk that needs four election timeouts for one counts as hung. */
+    private static final int MAX_EXTENSION_TIMEOUTS = 8;
+
     private final ServerState server;
     private final SplittableRandom random;
+    private final Map<NodeId, Boolean> preVotes = new HashMap<>();
+    /** Those of the current term, until this server follows or leads. */
     private final Map<NodeId, Boolean> votes = new HashMap<>();
+
+    private long extendedMillis;
     private long timeoutStartedMillis;
     private long timeoutMillis;
     /** When this server last heard from a leader, in {@link ServerState#listeningMillis}. */
@@ -51,6 +58,7 @@ final class Election {
     void restartTimeout() {
         long base = server.options.electionTimeoutMillis();
         timeoutStartedMillis = server.listeningMillis;
+        extendedMillis = 0;
         // A candidate votes for itself. The earlier promise forbids that vote too.
         long shortest = Math.max(base, promisedUntilMillis - server.listeningMillis);
         timeoutMillis = shortest + random.nextLong(base) + priorityDelayMillis();
@@ -82,18 +90,26 @@ final class Election {
         restartTimeout();
     }
 
+    /** A candidate is paused while it saves its vote, and allows the voters as long for theirs. See number 37 in DIVERGENCES.md. */
+    void paused(long millis) {
+        if (server.role() == Role.CANDIDATE) {
+            extendedMillis =
+                    Math.min(extendedMillis + millis, MAX_EXTENSION_TIMEOUTS * server.options.electionTimeoutMillis());
+        }
+    }
+
     boolean isTimedOut() {
         return millisUntilTimeout() <= 0;
     }
 
     long millisUntilTimeout() {
-        return timeoutStartedMillis + timeoutMillis - server.listeningMillis;
+        return timeoutStartedMillis + timeoutMillis + extendedMillis - server.listeningMillis;
     }
 
     /**
      * Whether this server may campaign. A server that does not vote may have entries that no running voter has. It then
      * rejects each candidate that still counts it as a voter, and may be the only one that can win (thesis, section 4.2.2).
-     * That is safe, because {@link #verdict} counts only the votes of voters. See number 36 in DIVERGENCES.md.
+     * That is safe, because {@link #hasWon} counts only the votes of voters. See number 36 in DIVERGENCES.md.
      */
     boolean mayCampaign() {
         return server.isVoter() || isLeaving() || isLearnerOfLastResort();
@@ -118,14 +134,17 @@ final class Election {
      * that, so a refused pre-vote does not disturb the group.
      */
     void startPreVote() {
-        votes.clear();
+        if (server.role() == Role.FOLLOWER) {
+            votes.clear();
+        }
+        preVotes.clear();
         restartTimeout();
         server.become(Role.PRE_CANDIDATE, Optional.empty());
         for (NodeId peer : otherVoters()) {
             server.outbox.send(new Message.PreVote(
                     server.self, peer, server.term() + 1, server.log.lastIndex(), server.log.lastTerm()));
         }
-        votes.put(server.self, true);
+        preVotes.put(server.self, true);
     }
 
     /** Forgets a silent leader. For servers that may not campaign. */
@@ -163,18 +182,33 @@ final class Election {
         votes.put(server.self, true);
     }
 
-    /**
-     * Counts an answer. A granted vote stays granted, even if a refusal arrives after it: that refusal may be a late answer
-     * to an earlier question.
-     */
-    void count(NodeId voter, boolean granted) {
+    /** Whether votes of the current term count. A candidate that has timed out still takes them during its next pre-vote. */
+    boolean awaitsVotes() {
+        return server.role() == Role.CANDIDATE || (server.role() == Role.PRE_CANDIDATE && !votes.isEmpty());
+    }
+
+    void count(Message.RequestVoteResponse response) {
+        count(votes, response.from(), response.granted());
+    }
+
+    void count(Message.PreVoteResponse response) {
+        count(preVotes, response.from(), response.granted());
+    }
+
+    /** A granted vote stays granted, even if a rejection arrives after it: that may be a late response to an earlier request. */
+    private void count(Map<NodeId, Boolean> tally, NodeId voter, boolean granted) {
         if (server.configuration().isVoter(voter)) {
-            votes.merge(voter, granted, Boolean::logicalOr);
+            tally.merge(voter, granted, Boolean::logicalOr);
         }
     }
 
-    Quorum.Verdict verdict() {
-        return Quorum.verdict(server.configuration(), votes);
+    boolean hasWon() {
+        return awaitsVotes() && Quorum.verdict(server.configuration(), votes) == Quorum.Verdict.WON;
+    }
+
+    boolean hasWonPreVote() {
+        return server.role() == Role.PRE_CANDIDATE
+                && Quorum.verdict(server.configuration(), preVotes) == Quorum.Verdict.WON;
     }
 
     /**

@@ -290,6 +290,7 @@ public final class RaftCore {
         if (barred) {
             return;
         }
+        election.paused(tick.pausedMillis());
         if (mustEndSilence(tick)) {
             endSilence();
         } else if (server.isLeader()) {
@@ -485,15 +486,15 @@ public final class RaftCore {
         } else if (message instanceof Message.RequestVote request) {
             election.answer(request);
         } else if (message instanceof Message.RequestVoteResponse response) {
-            if (server.role() == Role.CANDIDATE) {
-                election.count(response.from(), response.granted());
+            if (election.awaitsVotes()) {
+                election.count(response);
                 onVotesCounted();
             }
         } else if (message instanceof Message.PreVote preVote) {
             election.answer(preVote);
         } else if (message instanceof Message.PreVoteResponse response) {
             if (server.role() == Role.PRE_CANDIDATE && !response.granted()) {
-                election.count(response.from(), false);
+                election.count(response);
             }
         } else {
             receiveExtension(message);
@@ -533,7 +534,7 @@ public final class RaftCore {
 
     private void receivePreVoteGranted(Message.PreVoteResponse response) {
         if (server.role() == Role.PRE_CANDIDATE && response.term() == server.term() + 1) {
-            election.count(response.from(), true);
+            election.count(response);
             onVotesCounted();
         }
     }
@@ -553,13 +554,10 @@ public final class RaftCore {
     }
 
     private void onVotesCounted() {
-        if (election.verdict() != Quorum.Verdict.WON) {
-            return;
-        }
-        if (server.role() == Role.PRE_CANDIDATE) {
+        if (election.hasWonPreVote()) {
             election.startElection(false);
-            onVotesCounted();
-        } else if (server.role() == Role.CANDIDATE) {
+        }
+        if (election.hasWon()) {
             becomeLeader();
         }
     }

@@ -33,7 +33,7 @@ final class Logins implements AutoCloseable {
     /** More passwords than this would wait for longer than clients do. */
     static final int MAX_WAITING = 64;
 
-    private static final int MAX_PROVEN = 10_000;
+    private static final int MAX_FINGERPRINTS = 10_000;
     private static final int KEY_BYTES = 32;
     private static final String ALGORITHM = "HmacSHA256";
 
@@ -43,17 +43,27 @@ final class Logins implements AutoCloseable {
     private static final PasswordHash OF_NO_USER = Secrets.hashOfNoPassword();
 
     private final SecretKeySpec key;
-    /** Hashes of proven passwords. Guarded by itself. The one that was not used for longest goes first. */
-    private final Map<ByteString, Boolean> proven = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteString, Boolean> eldest) {
-            return size() > MAX_PROVEN;
-        }
-    };
+    // Separate, so that guesses evict no right password.
+    private final Fingerprints right = new Fingerprints();
+    private final Fingerprints wrong = new Fingerprints();
 
     private final ThreadPoolExecutor hashing;
+
+    /** Evicts the least recently used. */
+    private static final class Fingerprints {
+        private final Map<ByteString, Boolean> known = new LinkedHashMap<>(16, 0.75f, true);
+
+        synchronized boolean contains(ByteString fingerprint) {
+            return known.get(fingerprint) != null;
+        }
+
+        synchronized void add(ByteString fingerprint) {
+            known.put(fingerprint, true);
+            if (known.size() > MAX_FINGERPRINTS) {
+                known.remove(known.keySet().iterator().next());
+            }
+        }
+    }
 
     Logins(NodeId node) {
         byte[] random = new byte[KEY_BYTES];
@@ -95,24 +105,24 @@ final class Logins implements AutoCloseable {
 
     private CompletableFuture<UserRights> byPassword(Credentials credentials, AccessRules rules) {
         Optional<PasswordHash> stored = rules.passwordOf(credentials.user());
-        Optional<ByteString> fingerprint = stored.map(hash -> fingerprint(credentials, hash));
-        if (fingerprint.isPresent() && isProven(fingerprint.get())) {
+        // An unknown user takes the same time.
+        PasswordHash hash = stored.orElse(OF_NO_USER);
+        ByteString fingerprint = fingerprint(credentials, hash);
+        if (right.contains(fingerprint)) {
             return CompletableFuture.completedFuture(
                     rules.ofUser(credentials.user()).orElseThrow());
         }
         try {
             return CompletableFuture.supplyAsync(
                     () -> {
-                        // Proven meanwhile, if the client left an earlier connection because its check took too long.
-                        boolean isProven = fingerprint.filter(this::isProven).isPresent();
-                        // An unknown user takes the same time.
-                        boolean matches = isProven || Secrets.matches(stored.orElse(OF_NO_USER), credentials.secret());
+                        // Known by now, if the client left an earlier connection because its check took too long.
+                        boolean matches = right.contains(fingerprint)
+                                || (!wrong.contains(fingerprint) && Secrets.matches(hash, credentials.secret()));
                         if (!matches || stored.isEmpty()) {
+                            wrong.add(fingerprint);
                             throw new ClientRefusedException(WRONG_PASSWORD);
                         }
-                        synchronized (proven) {
-                            proven.put(fingerprint.orElseThrow(), true);
-                        }
+                        right.add(fingerprint);
                         return rules.ofUser(credentials.user()).orElseThrow();
                     },
                     hashing);
@@ -121,17 +131,13 @@ final class Logins implements AutoCloseable {
         }
     }
 
-    private boolean isProven(ByteString fingerprint) {
-        synchronized (proven) {
-            return proven.get(fingerprint) != null;
-        }
-    }
-
     /** Also covers the stored hash, so a former password is not proven any more. */
     private ByteString fingerprint(Credentials credentials, PasswordHash stored) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
+            // Unknown users share one hash, and must not be recognizable by sharing a result.
+            mac.update(mac.doFinal(credentials.user().getBytes(StandardCharsets.UTF_8)));
             mac.update(stored.getSalt().toByteArray());
             mac.update(stored.getHash().toByteArray());
             return ByteString.copyFrom(mac.doFinal(credentials.secret().getBytes(StandardCharsets.UTF_8)));

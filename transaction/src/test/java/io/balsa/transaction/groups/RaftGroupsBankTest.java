@@ -8,6 +8,7 @@ import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
@@ -51,6 +52,7 @@ class RaftGroupsBankTest {
     private final class Server {
         private final int number;
         private final RaftGroups groups;
+        private final List<RaftGroup<?>> started = new ArrayList<>();
         private final Map<String, Session> sessions = new LinkedHashMap<>();
         private final Thread worker = new Thread(this::move);
         private GroupTransactions transactions;
@@ -69,7 +71,7 @@ class RaftGroupsBankTest {
         }
 
         Server start() {
-            List<RaftGroup<?>> started = new ArrayList<>();
+
             for (String group : GROUPS) {
                 started.add(groups.startMachine(group, new CoordinationStateMachine()));
             }
@@ -122,6 +124,19 @@ class RaftGroupsBankTest {
         List.copyOf(open).forEach(Server::die);
     }
 
+    /** Also logs the state of all replicas, which explains a timeout. */
+    private boolean isTransient(Throwable failure) {
+        Log.of(RaftGroupsBankTest.class)
+                .warn(
+                        "no sum yet: {}",
+                        open.stream()
+                                .flatMap(server -> server.started.stream())
+                                .map(RaftGroup::status)
+                                .toList(),
+                        failure);
+        return failure instanceof RequestException;
+    }
+
     private int sum(Server process) {
         GroupTransaction reading = process.transactions.transaction();
         GROUPS.forEach(group -> reading.then(group, get("account")));
@@ -158,7 +173,7 @@ class RaftGroupsBankTest {
                 // Waits only for an answer: the first one must be right.
                 int sum = Awaitility.await()
                         .atMost(PATIENCE)
-                        .ignoreExceptionsMatching(RequestException.class::isInstance)
+                        .ignoreExceptionsMatching(this::isTransient)
                         .until(() -> sum(other), found -> true);
                 assertThat(sum).isEqualTo(GROUPS.size() * FIRST_BALANCE);
             }

@@ -211,7 +211,7 @@ class VerifyCommandTest {
     private void corrupt(String id) throws Exception {
         node(id).awaitReady(WAIT);
         if (product == Product.COORDINATION) {
-            Object store = field(running.get(id), "stateMachine", "state", "keyValues");
+            Object store = field(running.get(id), "parts", "stateMachine", "state", "keyValues");
             ReflectionSupport.invokeMethod(
                     store.getClass().getDeclaredMethod("put", byte[].class, ByteString.class),
                     store,

@@ -24,7 +24,6 @@ class JarsIT {
             "io.balsa.raft.catalog",
             "io.balsa.raft.hosted",
             "io.balsa.statemachine.client",
-            "io.balsa.statemachine.client.engine",
             "io.balsa.statemachine.client.features",
             "io.balsa.statemachine.client.parked",
             "io.balsa.statemachine.client.wire",

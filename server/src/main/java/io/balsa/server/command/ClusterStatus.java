@@ -167,6 +167,14 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             Cluster cluster,
             Function<HostAndPort, NettyRaftService> nodes,
             Function<ClusterStatus, Collection<NodeId>> missing) {
+        return ask(cluster, nodes, missing, true);
+    }
+
+    private static ClusterStatus ask(
+            Cluster cluster,
+            Function<HostAndPort, NettyRaftService> nodes,
+            Function<ClusterStatus, Collection<NodeId>> missing,
+            boolean mayRetry) {
         long sinceNanos = System.nanoTime();
         List<Answer> answers = new ArrayList<>();
         List<Answer> named = askNamed(cluster.resolve(), nodes);
@@ -185,8 +193,12 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                     .toList());
         }
         ClusterStatus first = new ClusterStatus(named);
-        return first.completedBy(
+        ClusterStatus all = first.completedBy(
                 answers.subList(named.size(), answers.size()), missing.apply(first), nodes, sinceNanos);
+        // After an election in between, the later responses name another leader, as those of another cluster do.
+        boolean isMixed =
+                all.report.filter(made -> made.leader().term() != first.term()).isPresent();
+        return isMixed && mayRetry ? ask(cluster, nodes, missing, false) : all;
     }
 
     private static List<Answer> askNamed(NodeAddresses named, Function<HostAndPort, NettyRaftService> nodes) {

@@ -30,6 +30,7 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
     private final LeaderPriorities priorities;
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, Integer> announced = new ConcurrentHashMap<>();
+    private long leaderlessPercent;
     private boolean isClosed;
 
     LeaderBalance(MemberMessages messages, LeaderPriorities priorities) {
@@ -50,6 +51,10 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
         // Each announcement is used once, since the next one reflects the transfers of this round.
         Map<NodeId, Integer> counts = new HashMap<>(announced);
         announced.clear();
+        if (areElectionsRunning()) {
+            announce(WANTS_NONE);
+            return;
+        }
         int own = led.size();
         for (LeaderPriorities.Member group : led) {
             int limit = own - Math.max(2, own / TOLERANCE);
@@ -66,6 +71,13 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
             }
         }
         announce(priorities.hasSickLog() ? WANTS_NONE : own);
+    }
+
+    /** Counts mean little while many groups still elect. Groups that stay without a quorum must not stop the balance. */
+    private boolean areElectionsRunning() {
+        long before = leaderlessPercent;
+        leaderlessPercent = priorities.leaderlessPercent();
+        return leaderlessPercent > 100 / TOLERANCE && leaderlessPercent != before;
     }
 
     private void announce(int leaders) {

@@ -67,6 +67,15 @@ final class LeaderPriorities implements MemberMessages.Receiver {
                 .toList();
     }
 
+    /** The percentage of this host's groups that know no leader. */
+    long leaderlessPercent() {
+        return 100
+                * groups.values().stream()
+                        .filter(member -> member.node.leader().isEmpty())
+                        .count()
+                / Math.max(1, groups.size());
+    }
+
     /** Whether a group finds fault with this host's log, which its idle groups share without noticing. */
     boolean hasSickLog() {
         return groups.values().stream()

@@ -82,9 +82,6 @@ final class LoopThread extends TaskThread {
         try {
             for (int pass = 0; pass < MAX_PASSES && idle == 0; pass++) {
                 idle = giveTurns();
-                if (idle > 0 && isAnySignalled()) {
-                    idle = 0;
-                }
             }
         } finally {
             running = false;

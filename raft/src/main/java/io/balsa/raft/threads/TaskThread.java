@@ -2,13 +2,15 @@ package io.balsa.raft.threads;
 
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * One thread and the tasks that have their turns on it. Subclasses say where the thread comes from: {@link WorkerThread} has its
- * own, {@link LoopThread} uses that of a network.
+ * own, {@link LoopThread} uses that of a network. It visits only tasks that were signalled or whose timer is due.
  */
 abstract class TaskThread {
     /** How long a task that may wait lets busy tasks go first. */
@@ -19,11 +21,17 @@ abstract class TaskThread {
 
     private final LongSupplier nanoTime;
 
-    /** In the order of their kinds: what a driver sends must leave before its log syncs. Replaced as a whole. */
+    /** In the order of the kinds of tasks: what a driver sends must leave before its log syncs. */
+    private final ReadyQueue[] ready =
+            Arrays.stream(TaskKind.values()).map(kind -> new ReadyQueue()).toArray(ReadyQueue[]::new);
+
+    /** Replaced as a whole. */
     private volatile ThreadSlot[] slots = {};
 
     // Used by this thread only.
     private ThreadSlot current;
+    private final Queue<ThreadSlot> timers =
+            new PriorityQueue<>((one, other) -> Long.signum(one.queuedNanos - other.queuedNanos));
     private boolean othersGoFirst = true;
     private final Set<Runnable> delayed = new HashSet<>();
     private long delayedSinceNanos;
@@ -50,19 +58,51 @@ abstract class TaskThread {
     /** Starts the thread, unless it runs. Call this before {@link #add}. From any thread. */
     void ensureStarted() {}
 
-    /** Gives turns to a task from now on. From any thread. */
-    void add(ThreadSlot slot) {
-        synchronized (this) {
-            int place = 0;
-            while (place < slots.length && slots[place].kind().compareTo(slot.kind()) <= 0) {
-                place++;
-            }
-            ThreadSlot[] more = Arrays.copyOf(slots, slots.length + 1);
-            System.arraycopy(slots, place, more, place + 1, slots.length - place);
-            more[place] = slot;
-            slots = more;
-        }
+    /** Makes a task one of this thread's. From any thread. */
+    synchronized void add(ThreadSlot slot) {
+        ThreadSlot[] more = Arrays.copyOf(slots, slots.length + 1);
+        more[slots.length] = slot;
+        slots = more;
+    }
+
+    /** Queues a task for a turn. From any thread, once per turn. */
+    final void enqueue(ThreadSlot slot) {
+        ready[slot.kind().ordinal()].add(slot);
         wake();
+    }
+
+    /** Signals a task at a time, instead of the one that was set before. Most turns postpone it, which leaves the heap as it is. By this thread only. */
+    final void setTimer(ThreadSlot slot, long dueNanos) {
+        slot.dueNanos = dueNanos;
+        if (!slot.hasTimer || dueNanos - slot.queuedNanos < 0) {
+            cancelTimer(slot);
+            slot.queuedNanos = dueNanos;
+            slot.hasTimer = timers.add(slot);
+        }
+    }
+
+    /** By this thread only. */
+    final void cancelTimer(ThreadSlot slot) {
+        if (slot.hasTimer) {
+            slot.hasTimer = false;
+            timers.remove(slot);
+        }
+    }
+
+    /** Signals the tasks whose timers are due, and returns the time until the next one. */
+    private long fireTimers(long now) {
+        for (ThreadSlot slot = timers.peek(); slot != null; slot = timers.peek()) {
+            if (slot.dueNanos - now <= 0) {
+                cancelTimer(slot);
+                slot.signal();
+            } else if (slot.dueNanos != slot.queuedNanos) {
+                cancelTimer(slot);
+                setTimer(slot, slot.dueNanos);
+            } else {
+                return slot.dueNanos - now;
+            }
+        }
+        return Long.MAX_VALUE;
     }
 
     final synchronized void remove(ThreadSlot slot) {
@@ -78,10 +118,10 @@ abstract class TaskThread {
         return isCurrent() && current == slot;
     }
 
-    /** Whether a task was signalled or stopped after its last turn. */
+    /** Whether a task was signalled or stopped after its last turn. By this thread only. */
     final boolean isAnySignalled() {
-        for (ThreadSlot slot : slots) {
-            if (slot.isSignalled()) {
+        for (ReadyQueue queue : ready) {
+            if (!queue.isEmpty()) {
                 return true;
             }
         }
@@ -117,34 +157,36 @@ abstract class TaskThread {
     }
 
     private long giveDueTurns() {
-        long idle = Long.MAX_VALUE;
         long now = nanoTime();
+        fireTimers(now);
         boolean anyTurn = false;
         boolean anyWaits = false;
-        for (ThreadSlot slot : slots) {
-            if (slot.isDue(now)) {
+        for (ReadyQueue queue : ready) {
+            queue.beginBatch();
+            for (ThreadSlot slot = queue.peek(); slot != null; slot = queue.peek()) {
                 if (othersGoFirst && slot.waits(now, MAX_WAIT_NANOS)) {
                     anyWaits = true;
-                } else {
-                    if (!delayed.isEmpty()
-                            && (slot.kind() != TaskKind.DRIVER || now - delayedSinceNanos > MAX_DELAY_NANOS)) {
-                        runDelayed();
-                        now = nanoTime();
-                    }
-                    anyTurn = true;
-                    current = slot;
-                    now = slot.turn(now);
-                    current = null;
-                    if (!slot.isOn(this)) {
-                        continue;
-                    }
+                    queue.remove();
+                    queue.add(slot);
+                    continue;
                 }
+                if (!delayed.isEmpty()
+                        && (slot.kind() != TaskKind.DRIVER || now - delayedSinceNanos > MAX_DELAY_NANOS)) {
+                    runDelayed();
+                    now = nanoTime();
+                }
+                // Only now, so that a failure above loses no task.
+                queue.remove();
+                anyTurn = true;
+                current = slot;
+                now = slot.turn(now);
+                current = null;
             }
-            idle = Math.min(idle, slot.idleNanos(now));
         }
         othersGoFirst = anyTurn || !anyWaits;
         runDelayed();
-        return idle;
+        long idle = fireTimers(now);
+        return isAnySignalled() ? 0 : idle;
     }
 
     /**

@@ -5,10 +5,21 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Consumer;
 
 /** Runs a task on a {@link TaskThread}. */
 class ThreadSlot implements TaskSlot {
+    private enum Stage {
+        IDLE,
+        RUNNING,
+        /** It is queued, or will be after its turn. Also the stage before the start, so that a signal queues nothing then. */
+        SIGNALLED
+    }
+
+    private static final AtomicReferenceFieldUpdater<ThreadSlot, Stage> STAGE =
+            AtomicReferenceFieldUpdater.newUpdater(ThreadSlot.class, Stage.class, "stage");
+
     private final TaskKind kind;
     private final Optional<WorkerThread> ownThread;
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -17,15 +28,21 @@ class ThreadSlot implements TaskSlot {
     private volatile TaskThread thread;
     private volatile Task task;
     private volatile Consumer<Throwable> onFailure;
-    private volatile boolean signalled = true;
+    private volatile Stage stage = Stage.SIGNALLED;
     private volatile boolean stopping;
 
     // Used by the task's thread only.
     private boolean begun;
-    private boolean hasTimer;
-    private long dueNanos;
     private boolean waiting;
     private long waitingSinceNanos;
+
+    /** The link of a {@link ReadyQueue}. */
+    ThreadSlot next;
+
+    // The timer, which belongs to TaskThread. It may be queued under an earlier time than it is due.
+    boolean hasTimer;
+    long dueNanos;
+    long queuedNanos;
 
     /** @param ownThread ends with the task */
     ThreadSlot(TaskKind kind, TaskThread thread, Optional<WorkerThread> ownThread) {
@@ -41,6 +58,7 @@ class ThreadSlot implements TaskSlot {
         try {
             thread.ensureStarted();
             thread.add(this);
+            thread.enqueue(this);
         } catch (Throwable noThread) {
             // Otherwise join would wait for a task that never has a turn.
             end();
@@ -53,9 +71,8 @@ class ThreadSlot implements TaskSlot {
         // Queues publish their elements without a full fence, so the read below could come before that. The task
         // would then take the signal back, find an empty queue, and sleep although an element arrives.
         VarHandle.fullFence();
-        if (!signalled) {
-            signalled = true;
-            thread.wake();
+        if (stage != Stage.SIGNALLED && STAGE.getAndSet(this, Stage.SIGNALLED) == Stage.IDLE) {
+            thread.enqueue(this);
         }
     }
 
@@ -67,6 +84,8 @@ class ThreadSlot implements TaskSlot {
     @Override
     public final void stop() {
         stopping = true;
+        signal();
+        // The task may be queued on a loop that has ended.
         thread.wake();
     }
 
@@ -104,24 +123,6 @@ class ThreadSlot implements TaskSlot {
         return thread.isCurrent();
     }
 
-    /** Whether the task was signalled or stopped after its last turn. */
-    final boolean isSignalled() {
-        return signalled || stopping;
-    }
-
-    /** Whether there is a reason for a turn. */
-    final boolean isDue(long now) {
-        return isSignalled() || (hasTimer && dueNanos - now <= 0);
-    }
-
-    /** How long until there is a reason for a turn, unless a signal comes; 0 if there is one now. */
-    final long idleNanos(long now) {
-        if (isSignalled()) {
-            return 0;
-        }
-        return hasTimer ? Math.max(0, dueNanos - now) : Long.MAX_VALUE;
-    }
-
     /** Whether a task that is due lets others go first. It does so for a limited time. */
     final boolean waits(long now, long maxNanos) {
         if (stopping || !task.mayWait()) {
@@ -142,13 +143,25 @@ class ThreadSlot implements TaskSlot {
      * @return when it ended
      */
     final long turn(long now) {
-        if (stopping) {
+        stage = Stage.RUNNING;
+        try {
+            return run(now);
+        } finally {
+            // Last, since a task that has moved may have its next turn at once.
+            if (!ending.get() && !STAGE.compareAndSet(this, Stage.RUNNING, Stage.IDLE)) {
+                thread.enqueue(this);
+            }
+        }
+    }
+
+    private long run(long now) {
+        TaskThread here = thread;
+        if (stopping || ending.get()) {
+            here.cancelTimer(this);
             end();
             return now;
         }
-        signalled = false;
         waiting = false;
-        TaskThread here = thread;
         try {
             if (movesBeforeTurn(now)) {
                 return now;
@@ -161,15 +174,16 @@ class ThreadSlot implements TaskSlot {
             long idle = work > 0 ? Long.MAX_VALUE : task.idleNanos();
             long endedNanos = here.nanoTime();
             if (work > 0) {
-                signalled = true;
-            }
-            hasTimer = idle != Long.MAX_VALUE;
-            if (hasTimer) {
-                dueNanos = here.dueNanos(endedNanos, idle);
+                stage = Stage.SIGNALLED;
+            } else if (idle == Long.MAX_VALUE) {
+                here.cancelTimer(this);
+            } else {
+                here.setTimer(this, here.dueNanos(endedNanos, idle));
             }
             took(now, endedNanos, work);
             return endedNanos;
         } catch (Throwable failure) {
+            here.cancelTimer(this);
             fail(failure);
             return here.nanoTime();
         }
@@ -183,14 +197,14 @@ class ThreadSlot implements TaskSlot {
     /** A turn has ended, and the thread goes on with other tasks. */
     void took(long beganNanos, long endedNanos, int work) {}
 
-    /** Goes on with the task on another thread. By the present one, between two turns. */
+    /** Goes on with the task on another thread. By the current one, at the beginning or end of a turn. */
     final void moveTo(TaskThread other) {
         // First, since it fails if the system has no thread left. The task is then still on this one, which ends it.
         other.ensureStarted();
+        thread.cancelTimer(this);
         thread.remove(this);
         thread = other;
-        // A signal that came meanwhile has woken the previous thread only.
-        signalled = true;
+        stage = Stage.SIGNALLED;
         other.add(this);
     }
 
@@ -213,8 +227,7 @@ class ThreadSlot implements TaskSlot {
         if (!ending.compareAndSet(false, true)) {
             return;
         }
-        hasTimer = false;
-        signalled = false;
+
         try {
             task.onClose();
         } catch (Throwable failure) {

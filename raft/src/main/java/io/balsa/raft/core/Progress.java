@@ -21,12 +21,6 @@ final class Progress {
     /** From this many bytes on, entries are sent at once. */
     private static final long MAX_GATHERED_BYTES = 8 << 10;
 
-    /**
-     * After this time, a heartbeat tells the follower of a commit. A client that was just answered usually sends its next
-     * command earlier, and the new entries then tell of the commit.
-     */
-    private static final long COMMIT_TOLD_AFTER_MILLIS = 2;
-
     private static final long NEVER = Long.MIN_VALUE;
 
     private final Inflights inflights;
@@ -143,9 +137,9 @@ final class Progress {
      * How much longer the leader waits for new entries, which would also tell the follower of a commit. After that it sends
      * a heartbeat. {@link Long#MAX_VALUE} if the follower knows of all commits, or lacks entries that will tell it.
      */
-    long millisUntilCommitIsTold(long lastLogIndex, long nowMillis) {
+    long millisUntilCommitIsTold(long lastLogIndex, long delayMillis, long nowMillis) {
         return untoldSinceMillis != NEVER && mode == Mode.REPLICATE && nextIndex > lastLogIndex
-                ? untoldSinceMillis + COMMIT_TOLD_AFTER_MILLIS - nowMillis
+                ? untoldSinceMillis + delayMillis - nowMillis
                 : Long.MAX_VALUE;
     }
 

@@ -25,9 +25,12 @@ final class Replication {
     private final SortedMap<NodeId, Progress> followers = new TreeMap<>();
 
     private final LeaderLease lease;
+    private final CommitNotice notice = new CommitNotice();
     private final long firstIndexOfTerm;
     private boolean hasRemovedServers;
     private long heartbeatSentMillis;
+    private long roundBeganMillis;
+    private long appendedMillis;
     private long uncommittedBytes;
     private long round;
     /** The confirmation round that ends this leader's doubt; 0 if it has no doubt. See {@link #isInDoubt()}. */
@@ -40,6 +43,7 @@ final class Replication {
         this.server = server;
         this.clock = clock;
         firstIndexOfTerm = server.log.lastIndex() + 1;
+        roundBeganMillis = server.nowMillis;
         heartbeatSentMillis = server.nowMillis;
         lease = new LeaderLease(server.options);
         meetNewMembers();
@@ -95,6 +99,7 @@ final class Replication {
                 server.log.lastIndex() + 1, server.term(), type, clock.stampMillis(server.nowMillis), payload);
         server.log.append(entry);
         uncommittedBytes += entry.sizeInBytes();
+        appendedMillis = server.nowMillis;
     }
 
     /**
@@ -111,7 +116,37 @@ final class Replication {
      */
     void sendEntries() {
         answered = false;
+        if (entriesReplaceHeartbeat()) {
+            beginRound();
+        }
         followers.forEach(this::sendEntries);
+    }
+
+    /**
+     * Whether all followers are about to get entries, which can carry the next round. Their response waits for the disk, so a follower that has been silent for a
+     * while gets a real heartbeat in good time. So do all once per election timeout, which measures the network alone.
+     */
+    private boolean entriesReplaceHeartbeat() {
+        long timeoutMillis = server.options.electionTimeoutMillis();
+        if (roundBeganMillis == server.nowMillis || server.nowMillis - heartbeatSentMillis >= timeoutMillis) {
+            return false;
+        }
+        long maxSilentMillis = timeoutMillis / 2 - server.options.heartbeatMillis();
+        for (Progress progress : followers.values()) {
+            if (progress.mode() != Progress.Mode.REPLICATE
+                    || server.listeningMillis - progress.lastHeardMillis()
+                            >= maxSilentMillis - progress.roundTripMillis()
+                    || !canContinueAfter(progress.nextIndex() - 1)
+                    || !hasEntriesFor(progress)) {
+                return false;
+            }
+        }
+        return !followers.isEmpty();
+    }
+
+    private boolean hasEntriesFor(Progress progress) {
+        return progress.nextIndex() <= server.log.lastIndex()
+                && progress.maySendEntries(server.log.bytesFrom(progress.nextIndex()), server.nowMillis);
     }
 
     /** Whether a follower has answered since entries were last sent, so that it may receive more. */
@@ -124,8 +159,7 @@ final class Replication {
             sendSnapshot(peer, progress);
             return;
         }
-        while (progress.nextIndex() <= server.log.lastIndex()
-                && progress.maySendEntries(server.log.bytesFrom(progress.nextIndex()), server.nowMillis)) {
+        while (hasEntriesFor(progress)) {
             List<LogEntry> entries = server.log.entries(progress.nextIndex(), server.options.maxMessageBytes());
             send(peer, progress, entries);
             progress.sent(entries.get(entries.size() - 1).index(), Entries.sizeOf(entries), server.nowMillis);
@@ -207,15 +241,20 @@ final class Replication {
         return round;
     }
 
-    private void sendHeartbeats() {
+    private void beginRound() {
         round++;
         lease.roundBegins(round, server.nowMillis);
+        roundBeganMillis = server.nowMillis;
+        lease.confirmed(confirmedRound()); // The only voter of a group confirms its own round.
+    }
+
+    private void sendHeartbeats() {
+        beginRound();
         heartbeatSentMillis = server.nowMillis;
         followers.forEach((peer, progress) -> {
             progress.roundBegins(round, server.nowMillis);
             send(peer, progress, List.of());
         });
-        lease.confirmed(confirmedRound()); // The only voter of a group confirms its own round.
     }
 
     private void send(NodeId peer, Progress progress, List<LogEntry> entries) {
@@ -327,6 +366,9 @@ final class Replication {
             server.log.commitTo(index);
             followers.values().forEach(progress -> progress.committed(server.nowMillis));
             server.log.release(neededFrom());
+            if (index == server.log.lastIndex()) {
+                notice.measure(server.nowMillis - appendedMillis);
+            }
         }
     }
 
@@ -374,9 +416,11 @@ final class Replication {
      * it: clients of that follower may be waiting for the change.
      */
     private long millisUntilHeartbeat() {
-        long next = heartbeatSentMillis + server.options.heartbeatMillis() - server.nowMillis;
+        long next = roundBeganMillis + server.options.heartbeatMillis() - server.nowMillis;
         for (Progress progress : followers.values()) {
-            next = Math.min(next, progress.millisUntilCommitIsTold(server.log.lastIndex(), server.nowMillis));
+            next = Math.min(
+                    next,
+                    progress.millisUntilCommitIsTold(server.log.lastIndex(), notice.delayMillis(), server.nowMillis));
         }
         return next;
     }

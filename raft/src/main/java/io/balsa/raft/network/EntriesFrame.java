@@ -9,7 +9,6 @@ import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.EntryBytes;
 import io.balsa.raft.proto.PeerFrame;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -37,28 +36,18 @@ final class EntriesFrame {
 
     private EntriesFrame() {}
 
-    /** The frame of a message. The caller must write or release it. */
-    static ByteBuf encode(ByteBufAllocator allocator, String group, Message.AppendEntries message) {
+    /** Appends the frame of a message to a buffer. */
+    static void write(String group, Message.AppendEntries message, ByteBuf target) {
         byte[] others = Scratch.ofThread().ofAtLeast(maxBytesOfOtherFields(group, message));
         int otherBytes = writeOtherFields(others, group, message);
         Entries entries = Entries.copyOf(message.entries());
         int entryBytes = Math.toIntExact(EntryBytes.lengthOf(entries));
         int size = Math.addExact(1 + MAX_LENGTH_BYTES + otherBytes, entryBytes);
-        ByteBuf frame = allocator.ioBuffer(FrameDecoder.LENGTH_BYTES + size);
-        boolean isComplete = false;
-        try {
-            frame.writeInt(size).writeByte(TAG);
-            writeLength(frame, entryBytes);
-            int start = frame.writerIndex();
-            EntryBytes.write(entries, frame.nioBuffer(start, entryBytes));
-            frame.writerIndex(start + entryBytes).writeBytes(others, 0, otherBytes);
-            isComplete = true;
-            return frame;
-        } finally {
-            if (!isComplete) {
-                frame.release();
-            }
-        }
+        target.ensureWritable(FrameDecoder.LENGTH_BYTES + size).writeInt(size).writeByte(TAG);
+        writeLength(target, entryBytes);
+        int start = target.writerIndex();
+        EntryBytes.write(entries, target.nioBuffer(start, entryBytes));
+        target.writerIndex(start + entryBytes).writeBytes(others, 0, otherBytes);
     }
 
     /** Writes a Protobuf number of {@link #MAX_LENGTH_BYTES}, whatever its value, so that the size of the frame is known before. */

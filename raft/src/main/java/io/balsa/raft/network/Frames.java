@@ -29,7 +29,7 @@ final class Frames {
         ByteBuf frame = allocator.ioBuffer(FrameDecoder.LENGTH_BYTES + size);
         boolean whole = false;
         try {
-            write(message, frame.writeInt(size));
+            write(message, frame);
             whole = true;
             return frame;
         } finally {
@@ -39,9 +39,10 @@ final class Frames {
         }
     }
 
-    /** Appends a message to a buffer that has enough space. */
+    /** Appends the frame of a message to a buffer. */
     static void write(MessageLite message, ByteBuf target) {
         int size = message.getSerializedSize();
+        target.ensureWritable(FrameDecoder.LENGTH_BYTES + size).writeInt(size);
         CodedOutputStream output = CodedOutputStream.newInstance(target.nioBuffer(target.writerIndex(), size));
         try {
             message.writeTo(output);

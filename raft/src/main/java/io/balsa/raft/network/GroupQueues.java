@@ -16,6 +16,9 @@ final class GroupQueues {
     /** A message, and the group that sends it. */
     record Waiting(String group, Message message) {}
 
+    /** Messages that are sent together, and their approximate size. */
+    record Batch(List<Waiting> messages, long bytes) {}
+
     /** After this many bytes, the next group has its turn. */
     private static final long TURN_BYTES = 16 << 10;
 
@@ -79,6 +82,16 @@ final class GroupQueues {
             return freeMessages >= 1 && freeBytes >= size;
         }
         return freeMessages > queue.messages.size() && freeBytes >= queue.bytes + size;
+    }
+
+    /** Removes messages until they exceed a size, or none is left. */
+    synchronized Batch poll(long batchBytes) {
+        List<Waiting> taken = new ArrayList<>();
+        long before = bytes;
+        while (!turns.isEmpty() && before - bytes <= batchBytes) {
+            taken.add(poll());
+        }
+        return new Batch(taken, before - bytes);
     }
 
     /** Removes the next message; null if there is none. */

@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.proto.PeerFrame;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.internal.OutOfDirectMemoryError;
 import java.util.ArrayDeque;
@@ -159,17 +160,16 @@ final class NettyMemberMessages implements MemberMessages {
         }
 
         private void writeSome() {
-            long bytes = 0;
-            while (true) {
-                PeerFrame frame = waiting.remove();
-                waitingBytes -= size(frame);
-                bytes += size(frame);
-                PeerFrame next = waiting.peek();
-                if (next == null || bytes + size(next) > MAX_BYTES) {
-                    channel.writeAndFlush(Frames.encode(channel.alloc(), frame)).addListener(sent -> written());
-                    return;
-                }
-                channel.write(Frames.encode(channel.alloc(), frame), channel.voidPromise());
+            ByteBuf frames = channel.alloc().ioBuffer();
+            try {
+                do {
+                    PeerFrame frame = waiting.remove();
+                    waitingBytes -= size(frame);
+                    Frames.write(frame, frames);
+                } while (!waiting.isEmpty() && frames.readableBytes() + size(waiting.peek()) <= MAX_BYTES);
+                channel.writeAndFlush(frames.retain()).addListener(sent -> written());
+            } finally {
+                frames.release();
             }
         }
 

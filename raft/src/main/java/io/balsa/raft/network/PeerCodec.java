@@ -14,10 +14,8 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.port.GroupTransports;
 import io.balsa.raft.proto.PeerFrame;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +29,9 @@ public final class PeerCodec {
 
     /** The bytes of a message, without a length. */
     public static byte[] encode(Message message) {
-        ByteBuf frame = frame(UnpooledByteBufAllocator.DEFAULT, "", message, ProtocolVersions.CURRENT.max());
+        ByteBuf frame = Unpooled.buffer();
         try {
+            write("", message, ProtocolVersions.CURRENT.max(), frame);
             return ByteBufUtil.getBytes(frame.skipBytes(FrameDecoder.LENGTH_BYTES));
         } finally {
             frame.release();
@@ -40,17 +39,19 @@ public final class PeerCodec {
     }
 
     /**
-     * The frame of a message. The caller must write or release it.
+     * Appends the frame of a message to a buffer.
      *
      * @param group the group that sends the message; empty in a process with a single group
      * @param version the protocol version of the connection
      */
-    static ByteBuf frame(ByteBufAllocator allocator, String group, Message message, int version) {
-        return message instanceof Message.AppendEntries append
-                        && !append.entries().isEmpty()
-                        && version >= EntriesFrame.SINCE_VERSION
-                ? EntriesFrame.encode(allocator, group, append)
-                : Frames.encode(allocator, toFrame(group, message));
+    static void write(String group, Message message, int version, ByteBuf target) {
+        if (message instanceof Message.AppendEntries append
+                && !append.entries().isEmpty()
+                && version >= EntriesFrame.SINCE_VERSION) {
+            EntriesFrame.write(group, append, target);
+        } else {
+            Frames.write(toFrame(group, message), target);
+        }
     }
 
     /**

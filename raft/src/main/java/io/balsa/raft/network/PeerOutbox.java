@@ -151,17 +151,9 @@ final class PeerOutbox {
             return;
         }
         boolean wrote = false;
-        while (channel.isWritable()) {
-            GroupQueues.Waiting next = queue.poll();
-            if (next == null) {
-                break;
-            }
-            ByteBuf frame = frame(channel, next);
-            if (frame != null) {
-                channel.write(frame, channel.voidPromise());
-                unreachable.remove(next.group());
-                wrote = true;
-            }
+        while (channel.isWritable() && !queue.isEmpty()) {
+            channel.write(takeFrames(channel, queue, FLUSH_BYTES), channel.voidPromise());
+            wrote = true;
         }
         if (writeSnapshotPart(channel) || wrote) {
             channel.flush();
@@ -170,19 +162,11 @@ final class PeerOutbox {
 
     /** Writes one part at a time, after all other messages. So a new message waits for one part at most. */
     private boolean writeSnapshotPart(Channel channel) {
-        if (isSendingSnapshot || !channel.isWritable()) {
+        if (isSendingSnapshot || !channel.isWritable() || snapshots.isEmpty()) {
             return false;
         }
-        GroupQueues.Waiting next = snapshots.poll();
-        if (next == null) {
-            return false;
-        }
-        ByteBuf frame = frame(channel, next);
-        if (frame == null) {
-            return false;
-        }
+        ByteBuf frame = takeFrames(channel, snapshots, 0);
         isSendingSnapshot = true;
-        unreachable.remove(next.group());
         channel.write(frame).addListener(sent -> {
             isSendingSnapshot = false;
             drainOrClose();
@@ -190,21 +174,35 @@ final class PeerOutbox {
         return true;
     }
 
-    /** Returns null if the message is too large to be sent, or damaged. */
-    private ByteBuf frame(Channel channel, GroupQueues.Waiting message) {
-        ByteBuf frame;
+    /** Encodes the next messages of all groups into one buffer, which the caller must write. A buffer costs more than a small message. */
+    private ByteBuf takeFrames(Channel channel, GroupQueues source, int maxBytes) {
+        GroupQueues.Batch batch = source.poll(maxBytes);
+        ByteBuf frames = channel.alloc().ioBuffer(Math.toIntExact(batch.bytes()));
         try {
-            frame = PeerCodec.frame(channel.alloc(), message.group(), message.message(), version);
-        } catch (InvariantViolation damage) {
-            execute(() -> all.groups().damaged(message.group(), damage));
-            return null;
+            batch.messages().forEach(message -> append(message, frames));
+            return frames.retain();
+        } finally {
+            frames.release();
         }
-        int size = frame.readableBytes() - FrameDecoder.LENGTH_BYTES;
+    }
+
+    /** Skips a message that is too large to be sent, or corrupt. */
+    private void append(GroupQueues.Waiting message, ByteBuf frames) {
+        int start = frames.writerIndex();
+        try {
+            PeerCodec.write(message.group(), message.message(), version, frames);
+        } catch (InvariantViolation damage) {
+            frames.writerIndex(start);
+            execute(() -> all.groups().damaged(message.group(), damage));
+            return;
+        }
+        int size = frames.writerIndex() - start - FrameDecoder.LENGTH_BYTES;
         int maxSize = all.limits().maxFrameBytes();
         if (size <= maxSize) {
-            return frame;
+            unreachable.remove(message.group());
+            return;
         }
-        frame.release();
+        frames.writerIndex(start);
         all.refusals()
                 .warn(
                         peer.value(),
@@ -212,7 +210,6 @@ final class PeerOutbox {
                         "dropped a message of " + size + " bytes to node " + peer + ", where at most " + maxSize
                                 + " are allowed");
         reportUnreachable(message.group());
-        return null;
     }
 
     private void dropAll() {

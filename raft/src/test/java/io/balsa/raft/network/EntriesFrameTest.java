@@ -37,7 +37,8 @@ class EntriesFrameTest {
 
     private static byte[] contentOf(Message message, int version) {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-        ByteBuf frame = PeerCodec.frame(allocator, "orders", message, version);
+        ByteBuf frame = allocator.ioBuffer();
+        PeerCodec.write("orders", message, version, frame);
         assertThat(frame.readInt()).isEqualTo(frame.readableBytes());
         byte[] content = ByteBufUtil.getBytes(frame);
         frame.release();
@@ -89,7 +90,8 @@ class EntriesFrameTest {
                         NodeId.of(longId), B, term, number, number, entries, number, number, number);
                 Message.AppendEntries withoutEntries = new Message.AppendEntries(
                         NodeId.of(longId), B, term, number, number, List.of(), number, number, number);
-                ByteBuf frame = EntriesFrame.encode(UnpooledByteBufAllocator.DEFAULT, group, message);
+                ByteBuf frame = UnpooledByteBufAllocator.DEFAULT.ioBuffer();
+                EntriesFrame.write(group, message, frame);
                 EntriesFrame.takeEntries(frame.skipBytes(FrameDecoder.LENGTH_BYTES));
                 assertThat(ByteBufUtil.getBytes(frame))
                         .isEqualTo(PeerCodec.toFrame(group, withoutEntries).toByteArray());

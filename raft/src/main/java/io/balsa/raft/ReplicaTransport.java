@@ -10,11 +10,11 @@ import io.balsa.raft.port.Identification;
 import io.balsa.raft.port.Obstacle;
 import io.balsa.raft.port.Refusal;
 import io.balsa.raft.port.Transport;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Translates between the replicas of a group and the hosts that the connections know. A group that returns to a host has a new replica there,
@@ -23,7 +23,9 @@ import java.util.TreeMap;
 final class ReplicaTransport extends ForwardingTransport implements Transport.Receiver {
     private final NodeId self;
     private final boolean usesMemberList;
-    private volatile Configuration members = Configuration.EMPTY;
+    /** By host; the latest, while it replaces a lost one. */
+    private volatile Map<NodeId, NodeId> replicas = Map.of();
+
     private volatile Receiver node;
 
     /** @param usesMemberList whether the node itself must wait for the other initial members. Otherwise the catalog has done that */
@@ -34,11 +36,7 @@ final class ReplicaTransport extends ForwardingTransport implements Transport.Re
     }
 
     private NodeId replicaOn(NodeId host) {
-        return members.members().stream()
-                .filter(member -> Incarnation.hostOf(member).equals(host))
-                // The latest, while it replaces a lost one.
-                .max(Comparator.naturalOrder())
-                .orElse(host);
+        return replicas.getOrDefault(host, host);
     }
 
     @Override
@@ -49,7 +47,8 @@ final class ReplicaTransport extends ForwardingTransport implements Transport.Re
 
     @Override
     public void updateMembers(Configuration configuration) {
-        members = configuration;
+        replicas = configuration.members().stream()
+                .collect(Collectors.toUnmodifiableMap(Incarnation::hostOf, member -> member, (lost, latest) -> latest));
         List<NodeId> voters =
                 configuration.allVoters().stream().map(Incarnation::hostOf).toList();
         List<NodeId> learners = configuration.learners().stream()

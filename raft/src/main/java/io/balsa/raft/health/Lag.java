@@ -25,6 +25,7 @@ public final class Lag {
     record Sample(boolean hadWork, long nanos, int busyPercent) {}
 
     private final Deque<Mark> marks = new ArrayDeque<>();
+    private long arrived;
     private long done;
     private long observedNanos;
     private long progressNanos;
@@ -36,23 +37,31 @@ public final class Lag {
     private int count;
 
     /** Notes the last number that has arrived, and the last one that is done. */
-    public void observe(long arrived, long nowDone, long nowNanos) {
+    public void observe(long nowArrived, long nowDone, long nowNanos) {
         busyNanos += marks.isEmpty() ? 0 : nowNanos - observedNanos;
         observedNanos = nowNanos;
         if (marks.isEmpty() || nowDone > done) {
             progressNanos = nowNanos;
         }
+        arrived = nowArrived;
         done = nowDone;
         while (!marks.isEmpty() && marks.peekFirst().number <= done) {
             totalNanos += nowNanos - marks.removeFirst().nanos;
             count++;
         }
-        if (arrived > done && needsMark(arrived)) {
+        if (arrived > done && needsMark()) {
             marks.addLast(new Mark(arrived, nowNanos));
         }
     }
 
-    private boolean needsMark(long arrived) {
+    /** Notes work that was done at an earlier time, if that is all the work that waits. Otherwise a late observation would count as lag. */
+    public void finished(long nowDone, long doneNanos) {
+        if (!marks.isEmpty() && arrived <= nowDone) {
+            observe(arrived, nowDone, observedNanos + Math.max(0, doneNanos - observedNanos));
+        }
+    }
+
+    private boolean needsMark() {
         Mark last = marks.peekLast();
         return last == null
                 || (arrived > last.number

@@ -111,6 +111,9 @@ final class Applier implements Task {
     /** The last committed entry that was submitted. Used by the driver only. */
     private long handedIndex;
 
+    /** Whether the core holds back committed entries until earlier ones are applied. */
+    private volatile boolean isHeldBack;
+
     private volatile long lastApplied;
     /** When this server last applied an entry. */
     private volatile long appliedNanos;
@@ -120,7 +123,7 @@ final class Applier implements Task {
     /**
      * @param appliedIndex the last entry whose effects are in the state machine
      * @param wakeup signals this task
-     * @param driver signalled when entries were applied
+     * @param driver signalled when applied entries may give it work: further entries, or a deadline
      */
     Applier(
             StateMachine stateMachine,
@@ -151,6 +154,14 @@ final class Applier implements Task {
     void committed(List<LogEntry> entries) {
         handedIndex = entries.get(entries.size() - 1).index();
         submit(new Committed(entries));
+    }
+
+    /** Signals the driver once more than the known index is applied, if it has not submitted all committed entries. By the driver only. */
+    void signalIfHeldBack(long commitIndex, long knownIndex) {
+        isHeldBack = commitIndex > Math.max(handedIndex, knownIndex);
+        if (isHeldBack && lastApplied > knownIndex) {
+            driver.signal();
+        }
     }
 
     /** Notes up to which index the log is durable. By the driver only. */
@@ -293,6 +304,11 @@ final class Applier implements Task {
         return activities;
     }
 
+    /** When the last batch of entries ended, or the current one began. */
+    long appliedNanos() {
+        return appliedNanos;
+    }
+
     /** For how long no entry has been applied, and the replicated clock has stood still. */
     Duration idle() {
         return Duration.ofNanos(clock.nanosSince(appliedNanos));
@@ -372,7 +388,10 @@ final class Applier implements Task {
         work += reads.serveBacklog();
         reads.answerReplied();
         if (applied) {
-            driver.signal();
+            appliedNanos = clock.nanoTime();
+            if (isHeldBack || nextDeadlineMillis != StateMachine.NO_DEADLINE) {
+                driver.signal();
+            }
             onApplied.run();
         }
         return work + reads.endOverdue();

@@ -103,6 +103,7 @@ final class DriverHealth {
         long now = time.awakeNanos();
         long applied = applier.lastApplied();
         vitals.log.observe(submittedSequence, logWriter.persistedSequence(), now);
+        vitals.state.finished(applied, now - Math.max(0, time.tickedNanos() - applier.appliedNanos()));
         vitals.state.observe(applier.applicable(core.commitIndex()), applied, now);
         vitals.behind.observe(leaderAppliedIndex, applied, now);
     }

@@ -304,12 +304,13 @@ final class RaftDriver implements Task {
             observeChanges();
             settleReceivedSnapshot();
         }
+        applier.signalIfHeldBack(core.commitIndex(), steppedApplied);
         if (quiescence == null) {
             return work + ticks;
         }
-        // Among many groups a tick or a heartbeat is due at every turn. If they asked for another turn, the thread
-        // would never rest.
-        return work > 0 && work < MAX_EVENTS_PER_TURN && !core.hasReady() && sleeps() ? 0 : work;
+        // Among many groups, a turn that finds no work costs almost as much as any other: the CPU's caches have lost
+        // the group.
+        return work >= MAX_EVENTS_PER_TURN || core.hasReady() || watch.isDeposed() ? work : 0;
     }
 
     private boolean sleeps() {

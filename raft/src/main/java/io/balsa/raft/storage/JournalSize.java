@@ -14,6 +14,7 @@ final class JournalSize {
 
     private final NavigableMap<Long, Long> bytesBefore = new TreeMap<>();
     private long bytes;
+    private long nextStepBytes;
 
     JournalSize(int segmentBytes) {
         stepBytes = Math.min(MAX_STEP_BYTES, segmentBytes / STEPS_PER_SEGMENT);
@@ -21,7 +22,8 @@ final class JournalSize {
 
     /** Adds the next entry. */
     void append(long index, int length) {
-        if (bytesBefore.isEmpty() || bytes - bytesBefore.lastEntry().getValue() >= stepBytes) {
+        if (bytes >= nextStepBytes) {
+            nextStepBytes = bytes + stepBytes;
             bytesBefore.put(index, bytes);
         }
         bytes += length;

@@ -41,6 +41,16 @@ class VitalsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, 3", "1, 100"})
+    void aLateObservationIsNoLagIfAllWorkWasDone(long done, long lagMillis) {
+        vitals.state.observe(1, 0, 0);
+        vitals.state.observe(2, 0, 0);
+        vitals.state.finished(done, 3 * MILLI);
+        vitals.state.observe(2, done, 100 * MILLI);
+        assertThat(vitals.state.sample().nanos()).isEqualTo(lagMillis * MILLI);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1000, 20, 10, true", "1000, 20, 90, false", "1000, 200, 10, false", "40, 0, 1, false"})
     void aMemberIsSlowOnlyBesideOneThatIsMuchFasterAndHasTimeToSpare(
             long own, long other, int busyPercent, boolean isSlow) {

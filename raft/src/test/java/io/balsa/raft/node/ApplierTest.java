@@ -32,6 +32,7 @@ class ApplierTest {
     private final RequestTable table = new RequestTable(new Budget("requests", 1_000, 1 << 20));
     private long nowNanos = 12_345;
     private int signals;
+    private int driverSignals;
     private final Applier applier = applierOf(machine);
     private long lastArrival;
 
@@ -43,7 +44,7 @@ class ApplierTest {
                 proposals,
                 () -> nowNanos,
                 () -> signals++,
-                () -> {});
+                () -> driverSignals++);
     }
 
     private ReadRequest read(String query, long atIndex) {
@@ -66,6 +67,21 @@ class ApplierTest {
     private static String text(CompletableFuture<ClientResponse> read) {
         assertThat(read).isDone();
         return TestCluster.text(read.join());
+    }
+
+    @Test
+    void theDriverIsSignalledOnlyIfItHoldsEntriesBack() {
+        apply(add(1, "a"));
+        applier.signalIfHeldBack(1, 0);
+        assertThat(driverSignals).isZero();
+
+        applier.signalIfHeldBack(3, 0);
+        assertThat(driverSignals).as("applied before the driver asked").isEqualTo(1);
+
+        applier.committed(List.of(add(2, "b")));
+        applier.signalIfHeldBack(3, 1);
+        applier.doWork();
+        assertThat(driverSignals).as("applied afterwards").isEqualTo(2);
     }
 
     @Test

@@ -1,7 +1,10 @@
 package io.balsa.cap.gossip.core;
 
+import io.balsa.cap.gossip.core.MapMessage.KeyState;
 import io.balsa.raft.core.NodeId;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,7 +12,7 @@ import java.util.TreeSet;
 
 /** Questions to the other members that wait for answers: about one key, or about all that they have seen. */
 final class MapQuestions {
-    private record Question(Optional<String> key, Map<NodeId, VersionVector> answers) {}
+    private record Question(Optional<String> key, Map<NodeId, KeyState> answers) {}
 
     private final Map<Long, Question> open = new HashMap<>();
     private long last;
@@ -31,10 +34,16 @@ final class MapQuestions {
         return question != null && question.key().isEmpty();
     }
 
-    void answered(long request, NodeId by, VersionVector seen) {
+    /** The responses to a question so far. */
+    Collection<KeyState> responses(long request) {
         Question question = open.get(request);
+        return question == null ? List.of() : question.answers().values();
+    }
+
+    void answered(NodeId by, KeyState response) {
+        Question question = open.get(response.request());
         if (question != null) {
-            question.answers().put(by, seen);
+            question.answers().put(by, response);
         }
     }
 
@@ -44,7 +53,7 @@ final class MapQuestions {
         Set<NodeId> taken = new TreeSet<>();
         if (question != null) {
             question.answers().forEach((node, theirs) -> {
-                if (question.key().isPresent() || seen.containsAll(theirs)) {
+                if (question.key().isPresent() || seen.containsAll(theirs.seen())) {
                     taken.add(node);
                 }
             });

@@ -34,13 +34,8 @@ import java.util.function.LongSupplier;
  *   <li>A node that lacks much, or whose map differs though it should not, compares the map part by part ({@link Bucket}).
  *   <li>A removed key is remembered until all members have seen its removal.
  * </ul>
- *
- * <p>The invariant behind all this: if a write is in {@link #seen}, then this copy had the state of its key with that write, or a later one.
- * So a version that was seen and is not there is gone.
  */
 public final class MapReplica {
-    /** The end of a run's number is random. It also distinguishes the higher numbers that runs take. */
-    private static final int RUN_SPREAD = 1 << 10;
 
     private final MapOptions options;
     private final Map<NodeId, MapPeer> peers = new TreeMap<>();
@@ -48,21 +43,17 @@ public final class MapReplica {
     private final Set<NodeId> connections = new HashSet<>();
 
     private final MapKeys keys;
+    private final MapContent content;
     private final MapQuestions questions = new MapQuestions();
     private final MapBacklog backlog = new MapBacklog();
     private final EndedRuns endedRuns;
     private final List<Outgoing> outgoing = new ArrayList<>();
-    private Replica self;
-    private VersionVector seen = VersionVector.EMPTY;
     /** Writes of which this copy may have nothing left. */
     private VersionVector forgotten = VersionVector.EMPTY;
-    /** Updates that came before those that precede them: from which number on, and up to which. */
-    private final Map<Replica, long[]> ahead = new HashMap<>();
 
     private final MapComparisons comparisons;
 
     private final MembersClock clock;
-    private HybridTime time = HybridTime.ZERO;
     private long nowMillis;
     private long nextDigestMillis;
 
@@ -87,9 +78,9 @@ public final class MapReplica {
     public MapReplica(Replica self, MapOptions options, LongSupplier wallMillis, MapCapacity capacity) {
         this.keys = new MapKeys(capacity);
         this.endedRuns = new EndedRuns(keys.writes());
-        this.self = Objects.requireNonNull(self, "self");
         this.options = Objects.requireNonNull(options, "options");
         this.clock = new MembersClock(wallMillis);
+        this.content = new MapContent(self, options.strategy(), keys, clock, () -> nowMillis, this::haveSeen);
         this.comparisons = new MapComparisons(self.run(), options, keys.parts(), peers, this::send);
     }
 
@@ -125,30 +116,12 @@ public final class MapReplica {
      * @return the write, to ask which nodes have it
      */
     public Dot put(String key, byte[] value, long wallMillis) {
-        return write(key, Objects.requireNonNull(value, "value"), wallMillis);
+        return content.write(key, Objects.requireNonNull(value, "value"), wallMillis);
     }
 
     /** Removes a key. */
     public Dot remove(String key, long wallMillis) {
-        return write(key, null, wallMillis);
-    }
-
-    private Dot write(String key, byte[] value, long wallMillis) {
-        leaveFuture();
-        time = time.next(clock.at(wallMillis));
-        Dot dot = new Dot(self, seen.get(self) + 1);
-        seen = seen.with(dot);
-        VersionVector history = historyOf(keys.get(key)).with(dot);
-        store(key, new Versions(history, options.strategy().settle(List.of(new Version(dot, time, value)))));
-        return dot;
-    }
-
-    /** The writes that another node may still replace. The others are left out, or histories would grow with each run of a node. */
-    private VersionVector historyOf(Versions versions) {
-        if (versions == null) {
-            return VersionVector.EMPTY;
-        }
-        return haveSeen(versions.history()) ? versions.latest() : versions.history();
+        return content.write(key, null, wallMillis);
     }
 
     /**
@@ -159,10 +132,10 @@ public final class MapReplica {
      */
     public long confirmed(int copies) {
         if (copies <= 1) {
-            return seen.get(self);
+            return seen().get(self());
         }
         long[] numbers = peers.values().stream()
-                .mapToLong(peer -> peer.seen.get(self))
+                .mapToLong(peer -> peer.seen.get(self()))
                 .sorted()
                 .toArray();
         return copies - 1 > numbers.length ? 0 : numbers[numbers.length - copies + 1];
@@ -170,7 +143,7 @@ public final class MapReplica {
 
     /** The number of this run's last write. */
     public long lastWrite() {
-        return seen.get(self);
+        return seen().get(self());
     }
 
     /** The other members. */
@@ -182,7 +155,7 @@ public final class MapReplica {
     public Set<NodeId> missing(long number) {
         Set<NodeId> missing = new TreeSet<>();
         peers.forEach((node, peer) -> {
-            if (peer.seen.get(self) < number) {
+            if (peer.seen.get(self()) < number) {
                 missing.add(node);
             }
         });
@@ -207,7 +180,7 @@ public final class MapReplica {
 
     /** The members whose answers to a question are in this copy. */
     public Set<NodeId> answered(long question) {
-        return questions.taken(question, seen);
+        return questions.taken(question, seen());
     }
 
     /** No answer to a question is awaited any more. */
@@ -236,17 +209,17 @@ public final class MapReplica {
 
     /** This run. */
     public Replica self() {
-        return self;
+        return content.self();
     }
 
     /** All writes up to these are in this copy. */
     public VersionVector seen() {
-        return seen;
+        return content.seen();
     }
 
     /** Whether this copy is still fetching what the members had when they connected, or has had no capacity for some of their writes. */
     public boolean isIncomplete() {
-        return backlog.isPending(seen, peers, nowMillis);
+        return backlog.isPending(seen(), peers, nowMillis);
     }
 
     /** Equal copies have equal hashes. */
@@ -261,7 +234,7 @@ public final class MapReplica {
         peers.keySet().retainAll(members);
         clock.setMembers(members);
         members.stream()
-                .filter(member -> !member.equals(self.node()) && !peers.containsKey(member))
+                .filter(member -> !member.equals(self().node()) && !peers.containsKey(member))
                 .forEach(member -> {
                     peers.put(member, new MapPeer());
                     if (connections.contains(member)) {
@@ -276,7 +249,7 @@ public final class MapReplica {
      * learn that their earlier runs have ended.
      */
     public void setFormer(Collection<NodeId> former) {
-        former.forEach(node -> see(new Replica(node, Replica.AFTER_THE_END), 1));
+        former.forEach(node -> content.see(new Replica(node, Replica.AFTER_THE_END), 1));
     }
 
     /** A member can be reached from now on. */
@@ -285,9 +258,9 @@ public final class MapReplica {
         MapPeer peer = peers.get(member);
         if (peer != null) {
             backlog.connected(member, nowMillis);
-            peer.connect(seen);
+            peer.connect(seen());
             endedRuns.shareAgain();
-            peer.sent = seen.get(self);
+            peer.sent = seen().get(self());
             send(member, digest(Purpose.ASK));
         }
     }
@@ -340,7 +313,7 @@ public final class MapReplica {
 
     /** Gives what is to be sent now. */
     public List<Outgoing> takeMessages() {
-        long last = seen.get(self);
+        long last = seen().get(self());
         Map<Long, MapMessage> sameForMany = new HashMap<>();
         peers.forEach((node, peer) -> {
             if (peer.isConnected && peer.sent < last && options.synchronization() == Synchronization.DELTA) {
@@ -366,12 +339,12 @@ public final class MapReplica {
     }
 
     private MapMessage ownWritesAfter(long number) {
-        VersionVector after = number == 0 ? VersionVector.EMPTY : VersionVector.of(new Dot(self, number));
-        return keys.updates(after, VersionVector.of(new Dot(self, seen.get(self))), options.maxItems());
+        VersionVector after = number == 0 ? VersionVector.EMPTY : VersionVector.of(new Dot(self(), number));
+        return keys.updates(after, VersionVector.of(new Dot(self(), seen().get(self()))), options.maxItems());
     }
 
     private Digest digest(Purpose purpose) {
-        return new Digest(purpose, seen, keys.parts().hash(), time, clock.own());
+        return new Digest(purpose, seen(), keys.parts().hash(), content.time(), clock.own());
     }
 
     /** Takes a message of a member. */
@@ -386,15 +359,15 @@ public final class MapReplica {
             peer.isHeard = true;
             peer.hash = digest.hash();
             clock.heard(from, digest.wallMillis());
-            leaveFuture();
-            follow(digest.time());
-            followLaterRun(digest.seen().latestRun(self.node()));
+            content.leaveFuture();
+            content.follow(digest.time());
+            content.followLaterRun(digest.seen().latestRun(self().node()));
             if (digest.purpose() != Purpose.CONFIRM) {
                 answer(from, peer, digest);
             }
         } else if (message instanceof Updates updates) {
             if (mergeAll(updates.items())) {
-                updates.upTo().forEach((replica, number) -> advance(replica, updates.after(), number));
+                updates.upTo().forEach((replica, number) -> content.advance(replica, updates.after(), number));
             } else {
                 backlog.leftOut(from, updates.upTo());
             }
@@ -406,7 +379,7 @@ public final class MapReplica {
         } else if (message instanceof Bucket bucket) {
             compare(from, bucket);
         } else if (message instanceof AskKey ask) {
-            send(from, new KeyState(ask.request(), seen, ask.key().flatMap(keys::item)));
+            send(from, new KeyState(ask.request(), seen(), ask.key().flatMap(keys::item)));
         } else if (message instanceof KeyState state
                 && state.item().map(keys::hasCapacityFor).orElse(true)) {
             learn(from, state);
@@ -415,69 +388,26 @@ public final class MapReplica {
 
     private void learn(NodeId from, KeyState state) {
         Optional<Versions> theirs = state.item().map(Item::versions);
-        state.item().ifPresent(this::merge);
+        state.item().ifPresent(content::merge);
         state.item().map(Item::key).or(() -> questions.keyOf(state.request())).ifPresent(key -> {
-            removeSeen(key, theirs, state.seen());
+            content.removeSeen(key, theirs, state.seen());
+            // This response may have brought a version whose removal only an earlier one shows.
+            for (KeyState earlier : questions.responses(state.request())) {
+                content.removeSeen(key, earlier.item().map(Item::versions), earlier.seen());
+            }
             keys.item(key)
                     .filter(mine -> !theirs.map(Versions::history)
                             .equals(Optional.of(mine.versions().history())))
                     .ifPresent(mine -> send(from, repair(mine)));
         });
-        if (questions.isOfAll(state.request()) && !seen.containsAll(state.seen())) {
+        if (questions.isOfAll(state.request()) && !seen().containsAll(state.seen())) {
             send(from, digest(Purpose.ASK));
         }
-        questions.answered(state.request(), from, state.seen());
+        questions.answered(from, state);
     }
 
     private static Updates repair(Item item) {
         return new Updates(VersionVector.EMPTY, VersionVector.EMPTY, List.of(item));
-    }
-
-    /**
-     * A later run of this node has written already: the clock that numbers runs was set back. This run takes a later number, also for the
-     * writes that it has made, since the other nodes take them for replaced.
-     */
-    private void followLaterRun(long latest) {
-        if (latest <= self.run()) {
-            return;
-        }
-        Replica before = self;
-        // Another run may have followed the same one, and not every node knows it.
-        self = new Replica(self.node(), latest + 1 + self.run() % RUN_SPREAD);
-        for (String key : List.copyOf(keys.writes().between(before, 0, VersionVector.ALL))) {
-            Dot dot = new Dot(self, seen.get(self) + 1);
-            seen = seen.with(dot);
-            store(key, keys.get(key).renumbered(before, dot, same -> same));
-        }
-    }
-
-    private void follow(HybridTime other) {
-        if (!clock.isTooLate(other)) {
-            time = time.latest(other);
-        }
-    }
-
-    /**
-     * Ends the effect of a clock that was years ahead. Writes with its times would win over later ones until then, so they are made again. This
-     * node's clock was wrong if it is so without a message of another node.
-     */
-    private void leaveFuture() {
-        if (clock.isTooLate(time)) {
-            time = clock.latest();
-            keys.all().forEach(this::takeOutOfFuture);
-        }
-    }
-
-    private void takeOutOfFuture(String key) {
-        for (Version late : keys.get(key).present()) {
-            boolean isMeant = late.dot().replica().equals(self) || options.strategy() == MergeStrategy.LAST_WRITE_WINS;
-            if (isMeant && clock.isTooLate(late.time())) {
-                Dot dot = new Dot(self, seen.get(self) + 1);
-                seen = seen.with(dot);
-                time = time.next(clock.at(clock.own()));
-                store(key, keys.get(key).renumbered(late.dot().replica(), dot, wrong -> time));
-            }
-        }
     }
 
     private void answer(NodeId from, MapPeer peer, Digest digest) {
@@ -486,19 +416,19 @@ public final class MapReplica {
         }
         boolean isUnderWay = options.synchronization() == Synchronization.DELTA
                 && digest.seen().containsAll(peer.hadAtLastAsk);
-        peer.hadAtLastAsk = seen;
-        if (!isUnderWay && !digest.seen().containsAll(seen)) {
+        peer.hadAtLastAsk = seen();
+        if (!isUnderWay && !digest.seen().containsAll(seen())) {
             boolean isNear = options.synchronization() == Synchronization.DELTA
                     && digest.seen().containsAll(forgotten);
             send(
                     from,
                     isNear
-                            ? keys.updates(digest.seen(), seen.beyond(digest.seen()), options.maxItems())
+                            ? keys.updates(digest.seen(), seen().beyond(digest.seen()), options.maxItems())
                             : new TooFar());
         }
-        if (seen.equals(digest.seen()) && keys.parts().hash() != digest.hash()) {
+        if (seen().equals(digest.seen()) && keys.parts().hash() != digest.hash()) {
             comparisons.begin(from, nowMillis);
-        } else if (digest.purpose() == Purpose.ASK && !seen.containsAll(digest.seen())) {
+        } else if (digest.purpose() == Purpose.ASK && !seen().containsAll(digest.seen())) {
             send(from, digest(Purpose.ASK_BACK));
         }
     }
@@ -510,7 +440,7 @@ public final class MapReplica {
         boolean isComplete = true;
         for (Item item : items) {
             if (keys.hasCapacityFor(item)) {
-                merge(item);
+                content.merge(item);
             } else {
                 isComplete = false;
                 endedRuns.leftOut(item.versions().history());
@@ -519,93 +449,15 @@ public final class MapReplica {
         return isComplete;
     }
 
-    private void merge(Item item) {
-        // First: otherwise a later run could replace what this one has written.
-        followLaterRun(item.versions().history().latestRun(self.node()));
-        Versions mine = keys.get(item.key());
-        Versions theirs = item.versions().without(version -> isGone(version, mine));
-        if (mine == null && theirs.isRemoved() && seen.containsAll(theirs.history())) {
-            return;
-        }
-        Versions merged = mine == null ? theirs : mine.merge(theirs, options.strategy());
-        for (Version version : item.versions().present()) {
-            follow(version.time());
-        }
-        store(item.key(), merged);
-        takeOutOfFuture(item.key());
-        Optional.ofNullable(mine)
-                .flatMap(before -> hiddenByAnotherRun(before, item.versions(), merged))
-                .ifPresent(own -> write(item.key(), own.value(), time.millis()));
-        if (mine == null && options.strategy() == MergeStrategy.LAST_WRITE_WINS && merged.hidesWriteOf(self)) {
-            // This run wrote the key and has nothing left of it, so it was removed, and the tombstone is gone.
-            remove(item.key(), time.millis());
-        }
-    }
-
-    /** Whether a version was here before, and was replaced or removed since. It may come once more. */
-    private boolean isGone(Version version, Versions mine) {
-        boolean wasHere = seen.contains(version.dot()) && (mine == null || !mine.has(version.dot()));
-        // A removal that is forgotten here still hides earlier writes. Their node must hear of it to repeat them.
-        return wasHere && (!version.isRemoval() || clock.isTooLate(version.time()));
-    }
-
-    /**
-     * With {@link MergeStrategy#LAST_WRITE_WINS}, a node that starts with a slow clock may write a key with an earlier time than in its run
-     * before. It repeats the write, with a later time.
-     */
-    private Optional<Version> hiddenByAnotherRun(Versions mine, Versions theirs, Versions merged) {
-        boolean isOfAnotherRun = options.strategy() == MergeStrategy.LAST_WRITE_WINS
-                && theirs.present().stream()
-                        .map(version -> version.dot().replica())
-                        .anyMatch(replica -> replica.node().equals(self.node()) && !replica.equals(self));
-        return mine.present().stream()
-                .filter(own -> isOfAnotherRun && own.dot().replica().equals(self) && !merged.has(own.dot()))
-                .findFirst();
-    }
-
-    private void store(String key, Versions versions) {
-        keys.store(key, versions, nowMillis);
-    }
-
-    private void advance(Replica replica, VersionVector allAfter, long upTo) {
-        long after = allAfter.get(replica);
-        if (upTo == VersionVector.ALL) {
-            if (seen.containsAll(allAfter.of(replica.node()))) {
-                see(replica, upTo);
-            }
-        } else if (seen.get(replica) >= after) {
-            see(replica, upTo);
-        } else {
-            long[] range = ahead.computeIfAbsent(replica, unused -> new long[] {after, upTo});
-            if (range[1] >= after && range[0] <= after) {
-                range[1] = Math.max(range[1], upTo);
-            } else {
-                ahead.put(replica, new long[] {after, upTo});
-            }
-        }
-    }
-
-    private void see(Replica replica, long number) {
-        if (number > seen.get(replica)) {
-            seen = seen.with(new Dot(replica, number));
-        }
-        long[] next = ahead.get(replica);
-        if (next != null && next[0] <= seen.get(replica)) {
-            ahead.remove(replica);
-            see(replica, next[1]);
-        }
-    }
-
     /** Of writes that all members have seen, only one number for each node is kept. */
     private void joinEndedRuns() {
-        VersionVector complete = endedRuns.complete(seen, hash(), peers);
-        endedRuns.shared(seen).forEach(this::see);
-        share(endedRuns.toShare(seen, peers));
+        VersionVector complete = endedRuns.complete(seen(), hash(), peers);
+        endedRuns.shared(seen()).forEach(content::see);
+        share(endedRuns.toShare(seen(), peers));
         peers.forEach(this::tellOfLaterRun);
         if (complete.size() > 0) {
-            seen = seen.merge(complete);
-            forgotten = forgotten.onlyIf(run -> seen.get(run) != VersionVector.ALL);
-            ahead.keySet().removeIf(run -> seen.get(run) == VersionVector.ALL);
+            content.seeEnded(complete);
+            forgotten = forgotten.onlyIf(run -> seen().get(run) != VersionVector.ALL);
         }
     }
 
@@ -629,7 +481,7 @@ public final class MapReplica {
         if (heldBack.size() == 0) {
             return;
         }
-        MapMessage message = keys.updates(seen, heldBack, options.maxItems());
+        MapMessage message = keys.updates(seen(), heldBack, options.maxItems());
         MapMessage shared = message instanceof Updates updates
                 ? new Updates(VersionVector.EMPTY, VersionVector.EMPTY, updates.items())
                 : message;
@@ -648,7 +500,7 @@ public final class MapReplica {
         if (bucket < KeyBuckets.COUNT) {
             keys.parts().bucket(bucket).forEach((key, versions) -> items.add(new Item(key, versions)));
         }
-        return new Bucket(ask.comparison(), bucket, seen, items);
+        return new Bucket(ask.comparison(), bucket, seen(), items);
     }
 
     private void compare(NodeId from, Bucket theirs) {
@@ -656,7 +508,7 @@ public final class MapReplica {
             return;
         }
         if (theirs.bucket() < KeyBuckets.COUNT) {
-            removeMissing(theirs);
+            content.removeMissing(theirs);
             boolean isComplete = mergeAll(theirs.items());
             if (!isComplete) {
                 backlog.leftOut(from, theirs.seen());
@@ -667,38 +519,9 @@ public final class MapReplica {
         VersionVector seenThere = comparisons.end();
         // This copy does not know which keys were removed there before, and so can't tell others.
         forgotten = forgotten.merge(seenThere);
-        seenThere.forEach(this::see);
+        seenThere.forEach(content::see);
         peers.values().forEach(peer -> peer.awaitsConfirmation = peer.isConnected);
         comparisons.takeWaiting().forEach(member -> send(member, digest(Purpose.ASK)));
-    }
-
-    /** What the other node has seen and does not have any more is gone. */
-    private void removeMissing(Bucket theirs) {
-        Set<String> there = new HashSet<>();
-        theirs.items().forEach(item -> there.add(item.key()));
-        for (String key : List.copyOf(keys.parts().bucket(theirs.bucket()).keySet())) {
-            if (!there.contains(key)) {
-                removeSeen(key, Optional.empty(), theirs.seen());
-            }
-        }
-    }
-
-    /**
-     * Removes the versions of a key that another node has seen and no longer has. Their history does not tell: it may leave out writes that all
-     * members had when this node was none.
-     */
-    @SuppressWarnings("ReferenceEquality") // The same object is returned if nothing was removed.
-    private void removeSeen(String key, Optional<Versions> there, VersionVector seenThere) {
-        Versions mine = keys.get(key);
-        if (mine == null) {
-            return;
-        }
-        Versions left = mine.without(version -> seenThere.contains(version.dot())
-                && there.filter(theirs -> theirs.has(version.dot())).isEmpty());
-        boolean isGone = there.isEmpty() && left.present().isEmpty() && seenThere.containsAll(left.history());
-        if (isGone || left != mine) {
-            store(key, isGone ? null : left);
-        }
     }
 
     // ---- removed keys ----------------------------------------------------------------------------------------------
@@ -707,15 +530,15 @@ public final class MapReplica {
         List<String> gone = keys.forgettable(
                 options.maxRemovals(),
                 nowMillis - options.removalMillis(),
-                seen::containsAll,
+                seen()::containsAll,
                 versions -> !haveSeen(versions.history()) || isUnknownToHiddenWriter(versions));
         gone.forEach(key -> {
             forgotten = forgotten.merge(keys.get(key).history());
-            store(key, null);
+            content.store(key, null);
         });
     }
 
-    /** A writer counts its own write as seen, but must still get the tombstone that hides it. See {@link #hiddenByAnotherRun}. */
+    /** A writer counts its own write as seen, but must still get the tombstone that hides it. {@link MapContent} then repeats the write. */
     private boolean isUnknownToHiddenWriter(Versions tombstone) {
         return tombstone
                 .nodeWithHiddenRun()

@@ -38,6 +38,8 @@ class MapReplicaRandomTest {
         "869, false",
         "630, false",
         "1605, false",
+        "675, false",
+        "1675, false",
         "1503, true",
         "1527, true",
         "1541, true",

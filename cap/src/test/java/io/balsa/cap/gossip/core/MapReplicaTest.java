@@ -2,6 +2,8 @@ package io.balsa.cap.gossip.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cap.gossip.core.MapMessage.Item;
+import io.balsa.cap.gossip.core.MapMessage.KeyState;
 import io.balsa.raft.core.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -478,5 +480,20 @@ class MapReplicaTest {
 
     private static Versions versions(String value, Dot dot, long time) {
         return new Versions(VersionVector.of(dot), List.of(new Version(dot, new HybridTime(time, 0), bytes(value))));
+    }
+
+    @Test
+    void aReadOmitsARemovedValueInEitherOrderOfTheResponses() {
+        MapReplica c = start(C, 1);
+        c.put("key", new byte[1], millis);
+        Optional<Item> stale = Optional.of(new Item("key", c.versions("key")));
+        for (List<NodeId> order : List.of(List.of(B, C), List.of(C, B))) {
+            MapReplica a = restartAlone(1);
+            long read = a.ask(Optional.of("key"));
+            // Node b has seen the value, and its tombstone has expired.
+            order.forEach(
+                    node -> a.receive(node, new KeyState(read, c.seen(), node.equals(C) ? stale : Optional.empty())));
+            assertThat(a.get("key")).as("%s", order).isEmpty();
+        }
     }
 }

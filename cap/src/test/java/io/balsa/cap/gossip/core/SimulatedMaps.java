@@ -42,7 +42,7 @@ public final class SimulatedMaps {
     /** Messages under way from one node to another, in their order; no entry for a cut line. */
     private final Map<Line, Deque<MapMessage>> lines = new HashMap<>();
 
-    private final WriteHistory history = new WriteHistory();
+    private final WriteHistory history;
     /** What the owner of a key wrote last. */
     private final Map<String, Optional<Integer>> written = new TreeMap<>();
 
@@ -90,6 +90,7 @@ public final class SimulatedMaps {
                 // elsewhere.
                 ownKeysOnly || random.nextBoolean() ? Long.MAX_VALUE : 500,
                 ownKeysOnly || random.nextBoolean() ? 100_000 : 5);
+        history = new WriteHistory(options.removalMillis() < Long.MAX_VALUE || options.maxRemovals() < KEYS);
         nodes = new ArrayList<>(IntStream.rangeClosed(1, 2 + random.nextInt(4))
                 .mapToObj(i -> NodeId.of("n" + i))
                 .toList());

@@ -45,8 +45,13 @@ final class WriteHistory {
     /** Writes that no node had when one ended. They may be gone with it. */
     private final Set<Integer> uncertain = new HashSet<>();
 
+    private final boolean doTombstonesExpire;
     private int last;
     private int lastBeforeStart;
+
+    WriteHistory(boolean doTombstonesExpire) {
+        this.doTombstonesExpire = doTombstonesExpire;
+    }
 
     static int idOf(Version version) {
         return ByteBuffer.wrap(version.value()).getInt();
@@ -159,13 +164,17 @@ final class WriteHistory {
         }
         Versions versions = replica.versions(write.key());
         boolean isRemoved = versions == null || versions.isRemoved();
-        return isRemoved
-                // A write is later than all that its node had seen.
-                ? all.stream()
-                        .noneMatch(other -> other.isRemoval()
-                                && (other.time().compareTo(write.time()) >= 0 || mayBeRepeated(other))
-                                && !(isKnown(other) && write.seen().contains(other.dot())))
-                : versions.present().get(0).time().compareTo(write.time()) < 0;
+        // A write is later than all that its node had seen.
+        boolean hasNoLaterRemoval = all.stream()
+                .noneMatch(other -> other.isRemoval()
+                        && (other.time().compareTo(write.time()) >= 0 || mayBeRepeated(other))
+                        && !(isKnown(other) && write.seen().contains(other.dot())));
+        if (isRemoved) {
+            return hasNoLaterRemoval;
+        }
+        // An expired tombstone no longer hides an older value that its writer had not seen.
+        return versions.present().get(0).time().compareTo(write.time()) < 0
+                && (hasNoLaterRemoval || !doTombstonesExpire);
     }
 
     /** Whether a write may count from a later time: its node repeats it if an earlier run of the node, with a later time, hides it. */

@@ -16,6 +16,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
+import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -102,7 +103,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         ClusterStatus answered = connected(
                 cluster,
                 timeout,
-                nodes -> ask(cluster, nodes, view -> view.leader().map(LeaderHint::id).stream()
+                nodes -> ask(cluster.resolve(), nodes, view -> view.leader().map(LeaderHint::id).stream()
                         .filter(leader -> view.statuses().stream()
                                 .noneMatch(status -> status.id().equals(leader)))
                         .toList()));
@@ -124,7 +125,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         long endNanos = System.nanoTime() + wait.toNanos();
         return connected(cluster, cluster.timeout(), nodes -> {
             while (true) {
-                ClusterStatus view = ask(cluster, nodes, ClusterStatus::silent);
+                ClusterStatus view = ask(cluster.resolve(), nodes, ClusterStatus::silent);
                 boolean isOver = endNanos - System.nanoTime() <= TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
                 if (isOver || isEnough.test(view) || cluster.lacksGroup()) {
                     return view;
@@ -136,9 +137,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** Asks questions on connections that stay open until the last one, since each login costs a node some effort. */
     private static ClusterStatus connected(
-            Cluster cluster,
-            Duration timeout,
-            Function<Function<HostAndPort, NettyRaftService>, ClusterStatus> questions) {
+            Cluster cluster, Duration timeout, Function<Function<HostAndPort, RaftService>, ClusterStatus> questions) {
         long timeoutMillis = timeout.toMillis();
         ServiceConnectionLimits usual = ServiceConnectionLimits.DEFAULT;
         // No other node can answer for one that the user has named, so each step may take all of the time.
@@ -163,34 +162,35 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     }
 
     /** @param missing the members that must be asked too */
-    private static ClusterStatus ask(
-            Cluster cluster,
-            Function<HostAndPort, NettyRaftService> nodes,
+    static ClusterStatus ask(
+            NodeAddresses given,
+            Function<HostAndPort, RaftService> nodes,
             Function<ClusterStatus, Collection<NodeId>> missing) {
-        return ask(cluster, nodes, missing, true);
+        return ask(given, nodes, missing, true);
     }
 
     private static ClusterStatus ask(
-            Cluster cluster,
-            Function<HostAndPort, NettyRaftService> nodes,
+            NodeAddresses given,
+            Function<HostAndPort, RaftService> nodes,
             Function<ClusterStatus, Collection<NodeId>> missing,
             boolean mayRetry) {
         long sinceNanos = System.nanoTime();
         List<Answer> answers = new ArrayList<>();
-        List<Answer> named = askNamed(cluster.resolve(), nodes);
+        List<Answer> named = askNamed(given, nodes);
         List<Answer> latest = named;
         while (!latest.isEmpty()) {
             answers.addAll(latest);
             ClusterStatus view = new ClusterStatus(answers);
             Map<NodeId, HostAndPort> addresses = view.addresses();
-            latest = ask(missing.apply(view).stream()
-                    .map(addresses::get)
-                    .filter(address -> address != null
-                            && answers.stream()
-                                    .noneMatch(answer -> answer.address().equals(address)))
-                    .distinct()
-                    .map(nodes)
-                    .toList());
+            latest = ask(
+                    missing.apply(view).stream()
+                            .map(addresses::get)
+                            .filter(address -> address != null
+                                    && answers.stream().noneMatch(answer -> answer.address()
+                                            .equals(address)))
+                            .distinct()
+                            .toList(),
+                    nodes);
         }
         ClusterStatus first = new ClusterStatus(named);
         ClusterStatus all = first.completedBy(
@@ -198,15 +198,15 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         // After an election in between, the later responses name another leader, as those of another cluster do.
         boolean isMixed =
                 all.report.filter(made -> made.leader().term() != first.term()).isPresent();
-        return isMixed && mayRetry ? ask(cluster, nodes, missing, false) : all;
+        return isMixed && mayRetry ? ask(given, nodes, missing, false) : all;
     }
 
-    private static List<Answer> askNamed(NodeAddresses named, Function<HostAndPort, NettyRaftService> nodes) {
-        List<Answer> answers = ask(named.nodes().stream().map(nodes).toList());
+    private static List<Answer> askNamed(NodeAddresses named, Function<HostAndPort, RaftService> nodes) {
+        List<Answer> answers = ask(named.nodes(), nodes);
         if (answers.stream().anyMatch(answer -> answer.status().isPresent() || answer.isDenied())) {
             return answers;
         }
-        List<Answer> others = ask(named.alternatives().stream().map(nodes).toList());
+        List<Answer> others = ask(named.alternatives(), nodes);
         return others.stream().anyMatch(answer -> answer.status().isPresent()) ? others : answers;
     }
 
@@ -219,7 +219,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
     private ClusterStatus completedBy(
             List<Answer> advertised,
             Collection<NodeId> wanted,
-            Function<HostAndPort, NettyRaftService> nodes,
+            Function<HostAndPort, RaftService> nodes,
             long sinceNanos) {
         Set<NodeId> unreached = new TreeSet<>(wanted);
         unreached.removeAll(failures().keySet());
@@ -505,15 +505,19 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
         return silent;
     }
 
-    private static List<Answer> ask(List<NettyRaftService> services) {
-        List<CompletableFuture<Answer>> answers = services.stream()
-                .map(service -> service.submit(new ClientRequest.Status())
-                        .thenCombine(
-                                CapService.stateOf(service, SystemClock.INSTANCE),
-                                (response, cap) -> answer(service.address(), response, cap))
-                        .thenCombine(HealthReport.askReport(service), Answer::with))
+    private static List<Answer> ask(List<HostAndPort> addresses, Function<HostAndPort, RaftService> nodes) {
+        List<CompletableFuture<Answer>> answers = addresses.stream()
+                .map(address -> ask(address, nodes.apply(address)))
                 .toList();
         return answers.stream().map(CompletableFuture::join).toList();
+    }
+
+    private static CompletableFuture<Answer> ask(HostAndPort address, RaftService service) {
+        return service.submit(new ClientRequest.Status())
+                .thenCombine(
+                        CapService.stateOf(service, SystemClock.INSTANCE),
+                        (response, cap) -> answer(address, response, cap))
+                .thenCombine(HealthReport.askReport(service), Answer::with);
     }
 
     private static Answer answer(HostAndPort address, ClientResponse response, Optional<CapState> cap) {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -33,7 +34,7 @@ final class Logins implements AutoCloseable {
     /** More passwords than this would wait for longer than clients do. */
     static final int MAX_WAITING = 64;
 
-    private static final int MAX_FINGERPRINTS = 10_000;
+    static final int MAX_FINGERPRINTS = 10_000;
     private static final int KEY_BYTES = 32;
     private static final String ALGORITHM = "HmacSHA256";
 
@@ -42,6 +43,7 @@ final class Logins implements AutoCloseable {
 
     private static final PasswordHash OF_NO_USER = Secrets.hashOfNoPassword();
 
+    private final BiPredicate<PasswordHash, String> slowCheck;
     private final SecretKeySpec key;
     // Separate, so that guesses evict no right password.
     private final Fingerprints right = new Fingerprints();
@@ -66,6 +68,11 @@ final class Logins implements AutoCloseable {
     }
 
     Logins(NodeId node) {
+        this(node, Secrets::matches);
+    }
+
+    Logins(NodeId node, BiPredicate<PasswordHash, String> slowCheck) {
+        this.slowCheck = slowCheck;
         byte[] random = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(random);
         this.key = new SecretKeySpec(random, ALGORITHM);
@@ -117,7 +124,7 @@ final class Logins implements AutoCloseable {
                     () -> {
                         // Known by now, if the client left an earlier connection because its check took too long.
                         boolean matches = right.contains(fingerprint)
-                                || (!wrong.contains(fingerprint) && Secrets.matches(hash, credentials.secret()));
+                                || (!wrong.contains(fingerprint) && slowCheck.test(hash, credentials.secret()));
                         if (!matches || stored.isEmpty()) {
                             wrong.add(fingerprint);
                             throw new ClientRefusedException(WRONG_PASSWORD);

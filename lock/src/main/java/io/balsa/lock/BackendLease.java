@@ -35,6 +35,8 @@ final class BackendLease implements LockLease {
     /** After a failed renewal, the next one follows after this part of the wanted TTL. */
     private static final int AGAIN_DIVISOR = 12;
 
+    private static final long NEVER = Long.MAX_VALUE;
+
     private static final String BOND_ENDED = "its session ended";
 
     private final LockBackend backend;
@@ -59,10 +61,11 @@ final class BackendLease implements LockLease {
     private WeakReference<LockLease> handle;
 
     private Optional<StackFrame> acquiredAt = Optional.empty();
+    /** Changes only while the lock is held. */
     private Registration followed = () -> {};
+
     private State state = State.HELD;
-    private Runnable cancelExpiry = () -> {};
-    private Runnable cancelRenewal = () -> {};
+    private Runnable cancelTimer = () -> {};
     private CompletableFuture<Boolean> releasing;
 
     /** Compared by identity, because an application may add the same action twice and remove it once. */
@@ -130,7 +133,7 @@ final class BackendLease implements LockLease {
                 place.map(frame -> ", which it acquired in " + frame).orElse(""));
     }
 
-    /** Starts the expiry timer and automatic renewal, and listens for the end of the session. */
+    /** Starts the timer, and listens for the end of the session. */
     void start() {
         synchronized (this) {
             if (state == State.HELD) {
@@ -151,12 +154,7 @@ final class BackendLease implements LockLease {
 
     /** Removes this lease's listener from the backend, so that the backend's list does not grow with ended leases. */
     private void ended() {
-        Registration registration;
-        synchronized (this) {
-            registration = followed;
-            followed = () -> {};
-        }
-        registration.close();
+        followed.close();
         meter.ended(timer.nanoTime() - beganNanos);
     }
 
@@ -304,7 +302,6 @@ final class BackendLease implements LockLease {
     /** Releases the lock. The future completes on a thread of the backend. */
     CompletableFuture<Boolean> beginRelease() {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        Holding held;
         boolean again;
         leases.releasing(this, result);
         synchronized (this) {
@@ -316,19 +313,17 @@ final class BackendLease implements LockLease {
             again = state == State.RELEASED;
             state = State.RELEASED;
             listeners.clear();
-            cancelExpiry.run();
             if (!renewsUntilReleased()) {
-                cancelRenewal.run();
+                stopTimer();
             }
             releasing = result;
-            held = holding;
         }
         // Outside of the synchronized block, because continuations of other leases may run here and synchronize on
         // those leases.
-        Futures.pass(() -> backend.release(held), result);
-        if (renewsUntilReleased()) {
-            result.whenComplete((released, failure) -> stopRenewals());
-        }
+        Futures.begin(() -> backend.release(holding())).whenComplete((released, failure) -> {
+            Futures.complete(result, released, failure);
+            stopTimer();
+        });
         if (!again) {
             ended();
         }
@@ -359,30 +354,33 @@ final class BackendLease implements LockLease {
     }
 
     private void watchOver() {
-        stopTimers();
-        cancelExpiry = timer.schedule(holding.remainingNanos(timer), this::expire);
         if (autoRenew) {
             // If the holding lasts longer than the wanted TTL, renewal starts later: when it would extend the holding.
             long wanted = wantedTtl.toNanos();
             long renewNanos = holding.ttl().toNanos() - wanted + wanted / RENEW_DIVISOR;
-            cancelRenewal = timer.schedule(renewNanos - timer.nanosSince(holding.sentNanos()), this::renewByItself);
+            setTimer(renewNanos - timer.nanosSince(holding.sentNanos()));
+        } else {
+            setTimer(NEVER);
         }
     }
 
-    private void stopTimers() {
-        cancelExpiry.run();
-        cancelRenewal.run();
+    /** Sets the timer to the next renewal, or to the expiry if that comes first. So a held lease always has a timer. */
+    private void setTimer(long renewalNanos) {
+        Runnable cancelPrevious = cancelTimer;
+        long expiryNanos = state == State.HELD ? holding.remainingNanos(timer) : NEVER;
+        cancelTimer = timer.schedule(Math.min(renewalNanos, expiryNanos), this::onTimer);
+        cancelPrevious.run();
     }
 
-    private void expire() {
-        synchronized (this) {
-            if (holding.remainingNanos(timer) > 0) {
-                // The lease was renewed after this timer fired.
-                return;
-            }
-        }
-        if (lose("it ran out without being renewed in time")) {
+    private synchronized void stopTimer() {
+        cancelTimer.run();
+    }
+
+    private void onTimer() {
+        if (holding().remainingNanos(timer) <= 0 && lose("it ran out without being renewed in time")) {
             backend.lapsed(holding());
+        } else if (autoRenew) {
+            renewByItself();
         }
     }
 
@@ -395,10 +393,6 @@ final class BackendLease implements LockLease {
         return state == State.RELEASED && renewsUntilReleased() && !releasing.isDone();
     }
 
-    private synchronized void stopRenewals() {
-        cancelRenewal.run();
-    }
-
     private void renewByItself() {
         Duration ttl;
         boolean isReleasing;
@@ -408,9 +402,7 @@ final class BackendLease implements LockLease {
                 return;
             }
             ttl = wantedTtl;
-            if (isReleasing) {
-                cancelRenewal = timer.schedule(ttl.toNanos() / RENEW_DIVISOR, this::renewByItself);
-            }
+            setTimer(isReleasing ? ttl.toNanos() / RENEW_DIVISOR : NEVER);
         }
         if (isReleasing) {
             backend.renew(holding(), ttl);
@@ -423,8 +415,7 @@ final class BackendLease implements LockLease {
             }
             synchronized (this) {
                 if ((failure != null && state == State.HELD) || isReleasing()) {
-                    cancelRenewal.run();
-                    cancelRenewal = timer.schedule(ttl.toNanos() / AGAIN_DIVISOR, this::renewByItself);
+                    setTimer(ttl.toNanos() / AGAIN_DIVISOR);
                 }
             }
         });
@@ -443,7 +434,11 @@ final class BackendLease implements LockLease {
             listeners.clear();
         }
         try {
-            stopTimersAndCount(reason);
+            stopTimer();
+            meter.lost();
+            leases.lost(this);
+            ended();
+            LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), reason);
         } catch (OutOfMemoryError | InternalError full) {
             FullHeap.outlast(full);
         }
@@ -456,16 +451,6 @@ final class BackendLease implements LockLease {
             }
         }
         return true;
-    }
-
-    private void stopTimersAndCount(String reason) {
-        synchronized (this) {
-            stopTimers();
-        }
-        meter.lost();
-        leases.lost(this);
-        ended();
-        LOG.warn("lock '{}' is lost, held as {}: {}", key(), id(), reason);
     }
 
     private void call(Runnable listener) {

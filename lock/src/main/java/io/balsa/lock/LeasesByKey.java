@@ -73,6 +73,13 @@ final class LeasesByKey {
             this.isBlocking = isBlocking;
         }
 
+        /** Releases the lease, if there is one, since its caller will not get it. */
+        void release() {
+            if (lease != null) {
+                lease.beginRelease();
+            }
+        }
+
         private boolean isOf(Thread caller) {
             return caller != null && thread.refersTo(caller);
         }
@@ -141,11 +148,11 @@ final class LeasesByKey {
      * @param isExclusive whether the lock has one holder at a time, so that earlier leases are over
      * @return the earlier leases that are over
      */
-    List<BackendLease> add(BackendLease lease, Origin origin, boolean isOver, boolean isExclusive) {
-        origin.lease = lease;
+    List<BackendLease> add(BackendLease lease, boolean isOver, boolean isExclusive) {
+        lease.origin().lease = lease;
         List<BackendLease> superseded = new ArrayList<>();
-        held.compute(lease.key(), (key, before) -> {
-            List<BackendLease> all = new ArrayList<>(before == null ? List.of() : before);
+        held.merge(lease.key(), List.of(lease), (before, added) -> {
+            List<BackendLease> all = new ArrayList<>(before);
             if (isExclusive && !isOver) {
                 superseded.addAll(all);
                 all.clear();

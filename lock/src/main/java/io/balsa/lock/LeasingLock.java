@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -92,30 +93,28 @@ public final class LeasingLock implements DistributedLock {
             hasWarnedOfSelfWait = true;
             LOG.warn("unless it has handed its lease to another thread, {}", SelfWaits.explanation(key));
         }
-        return LockFutures.joinOrCancel(begin(key, ttl, wait, leases.asks(key, true)), "acquire lock '" + key + "'");
+        return LockFutures.joinOrCancel(begin(key, ttl, wait, true, Function.identity()), "acquire lock '" + key + "'");
     }
 
     @Override
     public CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait) {
-        return beginAsync(key, ttl, wait, Function.identity(), lease -> lease.ifPresent(LockLease::releaseAsync));
+        return begin(key, ttl, wait, false, Function.identity());
     }
 
-    private <T> CompletableFuture<T> beginAsync(
-            String key, Duration ttl, Duration wait, Function<Optional<LockLease>, T> form, Consumer<T> release) {
-        Origin origin = leases.asks(key, false);
-        return LockFutures.passOn(
-                begin(key, ttl, wait, origin),
-                new LeaseFuture<>(() -> leases.gets(key, origin, true)),
-                answer -> timer.callers().execute(() -> {
-                    leases.gets(key, origin, false);
-                    answer.run();
-                }),
-                form,
-                release);
+    @Override
+    public CompletableFuture<LockLease> acquireAsync(String key, Duration ttl, Duration wait) {
+        return begin(key, ttl, wait, false, lease -> lease.orElseThrow(() -> new LockNotAcquiredException(key, wait)));
     }
 
-    /** Acquires a lock. The future completes on a thread of the backend. */
-    private CompletableFuture<Optional<LockLease>> begin(String key, Duration ttl, Duration wait, Origin origin) {
+    /**
+     * Acquires a lock. If the caller cancels or completes the future, the request is cancelled too, and a lease that it misses is released.
+     *
+     * @param isBlocking whether the future has no continuations, so that a thread of the backend may complete it
+     * @param form makes the value of the future; what it throws fails the future
+     */
+    private <T> CompletableFuture<T> begin(
+            String key, Duration ttl, Duration wait, boolean isBlocking, Function<Optional<LockLease>, T> form) {
+        Origin origin = leases.asks(key, isBlocking);
         check(key, ttl);
         if (wait.isNegative()) {
             throw new IllegalArgumentException(
@@ -127,21 +126,35 @@ public final class LeasingLock implements DistributedLock {
         Duration bounded = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
         CompletableFuture<Optional<Holding>> asked = backend.acquire(key, ttl, bounded);
         meter.begun();
-        CompletableFuture<Optional<LockLease>> acquired = LockFutures.passOn(
-                asked,
-                answer -> {
-                    // Before the caller has the answer, so that it finds itself counted.
-                    asked.whenComplete((holding, failure) -> count(holding, failure, beganNanos));
-                    answer.run();
-                },
-                holding -> holding.map(granted -> lease(granted, origin, place)),
-                lease -> lease.ifPresent(LockLease::releaseAsync));
-        waiting.add(acquired);
-        acquired.whenComplete((lease, failure) -> waiting.remove(acquired));
+        waiting.add(asked);
+        CompletableFuture<T> result =
+                isBlocking ? new CompletableFuture<>() : new LeaseFuture<>(() -> leases.gets(key, origin, true));
+        result.whenComplete((value, failure) -> asked.cancel(false));
+        Executor completer = isBlocking ? Runnable::run : timer.callers();
+        asked.handle((holding, failure) -> {
+                    waiting.remove(asked);
+                    count(holding, failure, beganNanos);
+                    Optional<LockLease> lease =
+                            failure == null ? holding.map(granted -> lease(granted, origin, place)) : Optional.empty();
+                    // After the lease is registered: either close() finds it, or this finds the close.
+                    if (closed || failure != null) {
+                        origin.release();
+                        throw new CompletionException(closed ? closedFailure() : failure);
+                    }
+                    return form.apply(lease);
+                })
+                .whenComplete((value, failure) -> completer.execute(() -> {
+                    if (!isBlocking) {
+                        leases.gets(key, origin, false);
+                    }
+                    if (!Futures.complete(result, value, failure)) {
+                        origin.release();
+                    }
+                }));
         if (closed) {
-            acquired.completeExceptionally(closedFailure());
+            asked.cancel(false);
         }
-        return acquired;
+        return result;
     }
 
     private void count(Optional<Holding> holding, Throwable failure, long beganNanos) {
@@ -154,21 +167,11 @@ public final class LeasingLock implements DistributedLock {
         }
     }
 
-    @Override
-    public CompletableFuture<LockLease> acquireAsync(String key, Duration ttl, Duration wait) {
-        return beginAsync(
-                key,
-                ttl,
-                wait,
-                lease -> lease.orElseThrow(() -> new LockNotAcquiredException(key, wait)),
-                LockLease::releaseAsync);
-    }
-
     private LockLease lease(Holding holding, Origin origin, Optional<StackFrame> place) {
         BackendLease lease = new BackendLease(backend, timer, options.autoRenew(), meter, holding, leases, origin);
         // If the grant arrives after its own end, a later grant may have arrived before. It must not end that one.
         boolean isOver = holding.remainingNanos(timer) <= 0;
-        List<BackendLease> superseded = leases.add(lease, origin, isOver, backend.isExclusive());
+        List<BackendLease> superseded = leases.add(lease, isOver, backend.isExclusive());
         lease.start();
         superseded.forEach(BackendLease::superseded);
         return options.autoRenew() ? lease.handedOut(place) : lease;
@@ -206,15 +209,13 @@ public final class LeasingLock implements DistributedLock {
 
     @Override
     public boolean isLocked(String key) {
-        requireOpen();
-        UnicodeText.require("the key of a lock", key);
+        check(key);
         return Futures.await(backend.isLocked(key), LockFutures.FOR_EVER, "show lock '" + key + "'");
     }
 
     @Override
     public CompletableFuture<Boolean> isLockedAsync(String key) {
-        requireOpen();
-        UnicodeText.require("the key of a lock", key);
+        check(key);
         return Futures.handOver(backend.isLocked(key), timer.callers());
     }
 
@@ -229,8 +230,7 @@ public final class LeasingLock implements DistributedLock {
     }
 
     private CompletableFuture<LockDescription> inspect(String key) {
-        requireOpen();
-        UnicodeText.require("the key of a lock", key);
+        check(key);
         if (!supports(Capability.INSPECTION)) {
             throw new UnsupportedCapabilityException(backend.name(), Capability.INSPECTION);
         }
@@ -243,20 +243,20 @@ public final class LeasingLock implements DistributedLock {
     }
 
     private void check(String key, Duration ttl) {
-        requireOpen();
+        check(key);
         if (key.isEmpty()) {
             throw new IllegalArgumentException("the key of a lock is empty; name the lock");
         }
-        UnicodeText.require("the key of a lock", key);
         if (ttl.isNegative() || ttl.isZero()) {
             throw new IllegalArgumentException("the ttl of lock '" + key + "' must be positive, not " + ttl);
         }
     }
 
-    private void requireOpen() {
+    private void check(String key) {
         if (closed) {
             throw closedFailure();
         }
+        UnicodeText.require("the key of a lock", key);
     }
 
     private NotAppliedException closedFailure() {
@@ -276,7 +276,7 @@ public final class LeasingLock implements DistributedLock {
     void close(Duration patience) {
         closed = true;
         SelfWaits.remove(this);
-        List.copyOf(waiting).forEach(future -> future.completeExceptionally(closedFailure()));
+        List.copyOf(waiting).forEach(asked -> asked.cancel(false));
         leases.all().forEach(BackendLease::beginRelease);
         try {
             // Releases without an answer go on. Locks that can't be released end with their TTL.

@@ -6,11 +6,8 @@ import io.balsa.raft.client.RequestException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
-/** Waits for locks, and passes their grants on. */
+/** Waits for the futures of locks, and unwraps their failures. */
 final class LockFutures {
     /** For futures that complete by themselves within a known time. */
     static final Duration FOR_EVER = Duration.ofDays(3_650);
@@ -34,40 +31,6 @@ final class LockFutures {
             // The answer has just come, with a lease that only the caller can release.
             return Futures.awaitInAnyCase(future, FOR_EVER, what);
         }
-    }
-
-    /**
-     * Passes a grant on in another form. If the caller cancels or completes the returned future, the request is cancelled too. A
-     * grant that arrives later is given back.
-     *
-     * @param executor completes the returned future
-     */
-    static <T, U> CompletableFuture<U> passOn(
-            CompletableFuture<T> asked, Executor executor, Function<T, U> form, Consumer<U> giveBack) {
-        return passOn(asked, new CompletableFuture<>(), executor, form, giveBack);
-    }
-
-    /**
-     * Like the other method.
-     *
-     * @param taken gets the grant, and is returned
-     */
-    // Only the caller uses the copy.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    static <T, U> CompletableFuture<U> passOn(
-            CompletableFuture<T> asked,
-            CompletableFuture<U> taken,
-            Executor executor,
-            Function<T, U> form,
-            Consumer<U> giveBack) {
-        taken.whenComplete((grant, failure) -> asked.cancel(false));
-        asked.thenApply(form)
-                .whenComplete((grant, failure) -> executor.execute(() -> {
-                    if (!Futures.complete(taken, grant, failure) && failure == null) {
-                        giveBack.accept(grant);
-                    }
-                }));
-        return taken;
     }
 
     /** The request failure of a backend's future. Any other exception is a defect, and is thrown. */

@@ -3,6 +3,7 @@ package io.balsa.lock;
 import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
 import io.balsa.raft.client.ClientMachine;
+import io.balsa.raft.client.Futures;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.LockInfo;
@@ -29,6 +30,8 @@ final class NativeBackend implements LockBackend {
     interface Form {
         LockRequest request(String key, Duration ttl);
     }
+
+    private static final Set<Capability> CAPABILITIES = Set.of(Capability.values());
 
     private final Session session;
     private final Locks locks;
@@ -61,7 +64,7 @@ final class NativeBackend implements LockBackend {
 
     @Override
     public Set<Capability> capabilities() {
-        return Set.of(Capability.values());
+        return CAPABILITIES;
     }
 
     @Override
@@ -71,11 +74,16 @@ final class NativeBackend implements LockBackend {
 
     @Override
     public CompletableFuture<Optional<Holding>> acquire(String key, Duration ttl, Duration wait) {
-        return LockFutures.passOn(
-                locks.acquireAsync(form.request(key, ttl).waiting(wait)),
-                Runnable::run,
-                grant -> grant.map(NativeBackend::holding),
-                holding -> holding.ifPresent(this::release));
+        CompletableFuture<Optional<LockGrant>> asked =
+                locks.acquireAsync(form.request(key, ttl).waiting(wait));
+        CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
+        result.whenComplete((holding, failure) -> asked.cancel(false));
+        asked.thenApply(grant -> grant.map(NativeBackend::holding)).whenComplete((holding, failure) -> {
+            if (!Futures.complete(result, holding, failure) && failure == null) {
+                holding.ifPresent(this::release);
+            }
+        });
+        return result;
     }
 
     private static Holding holding(LockGrant grant) {
@@ -127,18 +135,8 @@ final class NativeBackend implements LockBackend {
     }
 
     @Override
-    public Duration remaining() {
-        return session.remaining();
-    }
-
-    @Override
     public Duration remaining(Holding holding) {
         return session.remaining(bondOf(holding));
-    }
-
-    @Override
-    public Registration onEnd(Runnable listener) {
-        return end.tell(listener);
     }
 
     @Override

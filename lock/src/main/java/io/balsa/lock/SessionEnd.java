@@ -69,11 +69,6 @@ final class SessionEnd implements AutoCloseable {
         }
     }
 
-    /** Calls a listener once when the present session is over, or at once if it is over already. */
-    Registration tell(Runnable listener) {
-        return tell(new LockId("", session.id(), 0, 0), listener);
-    }
-
     /** Calls a listener once when the session of a lock is over, or at once if it is over already. */
     Registration tell(LockId lock, Runnable listener) {
         Told added = new Told(lock, listener);

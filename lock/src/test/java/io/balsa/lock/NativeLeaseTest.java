@@ -58,7 +58,9 @@ class NativeLeaseTest {
             an unsent one, session lost   | acquire, renew 10000, session 0, fail, not renewed, lost 1
             renews itself after a third   | acquire renewing, pass 3333, quiet, pass 1, asks 10000, grant, pass 3334, asks 10000, grant, valid, lost 0
             ... at once after suspensions | acquire renewing, suspend 4000, pass 0, asks 10000, grant, left 9900, pass 9899, lost 0
-            a shorter TTL counts later    | acquire renewing, renew 3000, grant, left 9900, pass 7999, quiet, pass 1, asks 3000, grant, pass 999, quiet, pass 1, asks 3000, grant, pending 2
+            a shorter TTL counts later    | acquire renewing, renew 3000, grant, left 9900, pass 7999, quiet, pass 1, asks 3000, grant, pass 999, quiet, pass 1, asks 3000, grant, pending 1
+            a renewal without a response  | acquire renewing, pass 3334, asks 10000, pass 6565, lost 0, pass 1, lost 1, pending 0
+            no renewal after its expiry   | acquire renewing, suspend 9900, pass 0, lost 1, quiet, pending 0
             a longer TTL counts at once   | acquire renewing, renew 30000, grant, pass 9999, quiet, pass 1, asks 30000
             the cluster says it is lost   | acquire renewing, pass 3334, refuse, invalid, lost 1, pending 0
             a release is no loss          | acquire renewing, pass 3334, release, grant, invalid, lose session, pass 60000, quiet, lost 0
@@ -178,6 +180,27 @@ class NativeLeaseTest {
         session.holdsAcquisitionsBack();
         byHand.tryAcquireAsync("orders", TTL).cancel(false);
         assertThat(byHand.metrics().notAcquired()).isEqualTo(1);
+    }
+
+    @Test
+    void aGrantThatArrivesDuringTheCloseIsReleased() {
+        session.onNextAcquisition(byHand::close);
+        assertThatThrownBy(() -> byHand.acquire("orders", TTL)).isInstanceOf(NotAppliedException.class);
+        assertThat(session.released).hasSize(1);
+        assertThat(time.pending()).isZero();
+    }
+
+    @Test
+    void aGrantWhoseCallerHasJustCancelledIsReleased() {
+        LockLease first = acquire(byItself);
+        session.holdsAcquisitionsBack();
+        CompletableFuture<LockLease> second = byItself.acquireAsync("orders", TTL);
+        // Runs when the second lease exists, and before its caller has it.
+        first.onLost(() -> second.cancel(false));
+        session.grantHeldBack();
+        assertThat(second).isCancelled();
+        assertThat(session.released).hasSize(1);
+        assertThat(time.pending()).isZero();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.SessionState;
 import java.util.ArrayList;
@@ -9,14 +10,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SessionEndTest {
+    private static final LockId LOCK = new LockId("orders", 1, 1, 1);
+
     private final FakeSession session = new FakeSession(new ManualLeaseTimer());
     private final SessionEnd end = new SessionEnd(session);
     private final List<String> told = new ArrayList<>();
 
     @Test
     void tellsOfTheEndOnceAndOfNothingElse() {
-        Registration kept = end.tell(() -> told.add("kept"));
-        Registration takenAway = end.tell(() -> told.add("taken away"));
+        Registration kept = end.tell(LOCK, () -> told.add("kept"));
+        Registration takenAway = end.tell(LOCK, () -> told.add("taken away"));
         takenAway.close();
         assertThat(end.size()).isEqualTo(1);
         session.become(SessionState.SUSPENDED);
@@ -33,11 +36,11 @@ class SessionEndTest {
     void oneThatFailsKeepsTheEndFromNoOther() {
         for (int i = 0; i < 10; i++) {
             String name = "lease " + i;
-            end.tell(() -> {
+            end.tell(LOCK, () -> {
                 throw new IllegalStateException("on purpose");
             });
-            end.tell(() -> told.add(name));
-            end.tell(() -> {
+            end.tell(LOCK, () -> told.add(name));
+            end.tell(LOCK, () -> {
                 throw new StackOverflowError("on purpose");
             });
         }
@@ -49,15 +52,15 @@ class SessionEndTest {
     @Test
     void tellsAtOnceWhenTheSessionIsOver() {
         session.become(SessionState.CLOSED);
-        end.tell(() -> told.add("late"));
+        end.tell(LOCK, () -> told.add("late"));
         assertThat(told).containsExactly("late");
         assertThat(end.size()).isZero();
     }
 
     @Test
     void isOneListenerOfTheSessionHoweverManyItTells() {
-        end.tell(() -> {});
-        end.tell(() -> {});
+        end.tell(LOCK, () -> {});
+        end.tell(LOCK, () -> {});
         assertThat(session.listeners()).isEqualTo(1);
         end.close();
         assertThat(session.listeners()).isZero();

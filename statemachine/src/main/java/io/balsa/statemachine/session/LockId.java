@@ -24,22 +24,29 @@ public record LockId(String name, long session, long holder, long token) impleme
      * @throws IllegalArgumentException if the text is not a lock id
      */
     public static LockId parse(String text) {
-        int at = text.indexOf('@');
-        String[] numbers = at < 0 ? new String[0] : text.substring(0, at).split("-", -1);
-        if (numbers.length != 3 || at == text.length() - 1) {
+        int holderAt = text.indexOf('-') + 1;
+        int tokenAt = text.indexOf('-', holderAt) + 1;
+        int nameAt = text.indexOf('@', tokenAt) + 1;
+        if (tokenAt == 0 || nameAt == 0 || nameAt == text.length()) {
             throw notAnId(text);
         }
-        try {
-            LockId id = new LockId(
-                    text.substring(at + 1),
-                    Long.parseUnsignedLong(numbers[0]),
-                    Long.parseUnsignedLong(numbers[1]),
-                    Long.parseUnsignedLong(numbers[2]));
-            // Java also reads numbers with a plus, with zeros before them and in the digits of other languages.
-            if (!id.toString().equals(text)) {
+        return new LockId(
+                text.substring(nameAt),
+                number(text, 0, holderAt - 1),
+                number(text, holderAt, tokenAt - 1),
+                number(text, tokenAt, nameAt - 1));
+    }
+
+    private static long number(String text, int from, int to) {
+        // Java also accepts a plus, leading zeros and the digits of other scripts.
+        for (int i = from; i < to; i++) {
+            char lowest = i == from && to - from > 1 ? '1' : '0';
+            if (text.charAt(i) < lowest || text.charAt(i) > '9') {
                 throw notAnId(text);
             }
-            return id;
+        }
+        try {
+            return Long.parseUnsignedLong(text, from, to, 10);
         } catch (NumberFormatException e) {
             throw notAnId(text);
         }

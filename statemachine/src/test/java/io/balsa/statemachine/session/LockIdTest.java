@@ -15,6 +15,8 @@ class LockIdTest {
     void readsWhatItWrote(String name) {
         LockId id = new LockId(name, 17, 3, 42);
         assertThat(LockId.parse(id.toString())).isEqualTo(id);
+        LockId extreme = new LockId(name, -1, 0, Long.MIN_VALUE);
+        assertThat(LockId.parse(extreme.toString())).isEqualTo(extreme);
     }
 
     @Test
@@ -29,6 +31,12 @@ class LockIdTest {
                 "orders",
                 "17-1@orders",
                 "17-1-42@",
+                "17-1-42",
+                "-1-42@orders",
+                "17-1-@orders",
+                "17-1@a-2@b",
+                "17-00-42@orders",
+                "17-1-18446744073709551616@orders",
                 "17-1-x@orders",
                 "17-1--42@orders",
                 "1-2-3-4@orders",

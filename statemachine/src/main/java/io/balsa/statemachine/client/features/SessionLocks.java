@@ -64,7 +64,7 @@ public final class SessionLocks implements Locks {
     }
 
     private LockAcquisition acquisition(LockRequest request, Executor executor) {
-        LockAcquisition acquisition = new LockAcquisition(engine, engine::nextLockHolder, request, executor);
+        LockAcquisition acquisition = new LockAcquisition(engine, request, executor);
         RequestChecks.command(acquisition.what, command -> command.setAcquireLock(LockWire.acquire(request, 0, 0)))
                 .ifPresent(refusal -> {
                     throw refusal;

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * One attempt to acquire a lock: it asks for the lock, and waits in the queue of the cluster.
@@ -55,9 +54,8 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
     private final Duration ttl;
     private boolean wasQueued;
 
-    /** @param holders gives the next unused holder number of the session */
-    public LockAcquisition(Engine engine, LongSupplier holders, LockRequest request, Executor callbacks) {
-        super(engine, "acquire lock '" + request.name() + "'", request.waitTime(), holders, callbacks);
+    public LockAcquisition(Engine engine, LockRequest request, Executor callbacks) {
+        super(engine, "acquire lock '" + request.name() + "'", request.waitTime(), engine::nextLockHolder, callbacks);
         this.request = request;
         this.name = request.name();
         this.ttl = request.ttl();

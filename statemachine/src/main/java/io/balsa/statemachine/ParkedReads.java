@@ -52,6 +52,9 @@ final class ParkedReads {
         static final ServiceTopic ALL = new ServiceTopic("");
     }
 
+    /** An instance that has or fails a health check has an event, or loses its check. */
+    record CheckedTopic() implements Topic {}
+
     /** A key was written or deleted. */
     record KeyTopic(String key) implements Topic {}
 

@@ -155,8 +155,12 @@ final class QueryExecutor {
                 yield new ParkedReads.LockTopic(await.getName(), await.getSession(), await.getHolder());
             }
             case WATCH_LOCK -> new ParkedReads.HoldersTopic(query.getWatchLock().getName());
-            case WATCH_SERVICES ->
-                new ParkedReads.ServiceTopic(query.getWatchServices().getName());
+            case WATCH_SERVICES -> {
+                WatchServices watch = query.getWatchServices();
+                yield watch.getOnlyChecked() && watch.getName().isEmpty()
+                        ? new ParkedReads.CheckedTopic()
+                        : new ParkedReads.ServiceTopic(watch.getName());
+            }
             case WATCH_KEY -> new ParkedReads.KeyTopic(query.getWatchKey().getKey());
             case WATCH_KEYS -> {
                 WatchKeys watch = query.getWatchKeys();

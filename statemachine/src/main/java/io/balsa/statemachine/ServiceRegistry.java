@@ -70,14 +70,19 @@ final class ServiceRegistry {
      */
     Result register(LiveSession session, RegisterService command) throws Refused {
         ServiceInstance instance = command.getInstance();
-        ServiceKey key = keyOf(instance);
-        RegisteredService before = services.get(key);
-        if (!canRegister(session, command, 0, 0)) {
+        RegisteredService before = services.get(keyOf(instance));
+        if (before != null) {
+            // The keys keep their strings, which the heap estimate counts only once.
+            instance = instance.toBuilder()
+                    .setName(before.getInstance().getName())
+                    .setId(before.getInstance().getId())
+                    .build();
+        }
+        check(instance);
+        if (isTaken(session, command, before)) {
             return Results.taken(before);
         }
-        if (before != null) {
-            unlink(key, before);
-        }
+        checkLimits(instance, before, 0, 0);
         boolean isFailing = before != null && before.getIsFailingCheck() && hasSameCheck(before, instance);
         RegisteredService registered = RegisteredService.newBuilder()
                 .setInstance(instance)
@@ -86,7 +91,7 @@ final class ServiceRegistry {
                 .setIsFailingCheck(isFailing)
                 .setCheckReason(isFailing ? before.getCheckReason() : "")
                 .build();
-        link(key, registered);
+        store(keyOf(instance), registered);
         tell(before == null ? ServiceEvent.Kind.REGISTERED : ServiceEvent.Kind.UPDATED, registered);
         return Results.registered(clock.index());
     }
@@ -101,9 +106,15 @@ final class ServiceRegistry {
         ServiceInstance instance = command.getInstance();
         check(instance);
         RegisteredService before = services.get(keyOf(instance));
-        if (before != null && command.getKeepOthers() && isOfAnother(session, command, before)) {
+        if (isTaken(session, command, before)) {
             return false;
         }
+        checkLimits(instance, before, earlier, earlierBytes);
+        return true;
+    }
+
+    private void checkLimits(ServiceInstance instance, RegisteredService before, int earlier, long earlierBytes)
+            throws Refused {
         long beforeBytes = before == null ? 0 : before.getInstance().getSerializedSize();
         if (before == null && services.size() + earlier >= limits.of(StateLimit.INSTANCES)) {
             throw Refused.limit("there are " + limits.of(StateLimit.INSTANCES) + " service instances");
@@ -112,7 +123,6 @@ final class ServiceRegistry {
                 > limits.of(StateLimit.ALL_INSTANCE_BYTES)) {
             throw Refused.limit("service instances have " + limits.of(StateLimit.ALL_INSTANCE_BYTES) + " bytes");
         }
-        return true;
     }
 
     /**
@@ -146,15 +156,16 @@ final class ServiceRegistry {
                     .setIsFailingCheck(command.getFailing())
                     .setCheckReason(reason)
                     .build();
-            services.put(key, changed);
-            heapBytes += heapBytesOf(changed) - heapBytesOf(registered);
+            store(key, changed);
             tell(ServiceEvent.Kind.UPDATED, changed);
         }
         return Results.checkReported(true);
     }
 
-    private static boolean isOfAnother(LiveSession session, RegisterService command, RegisteredService registered) {
-        return registered.getSession() != session.id()
+    private static boolean isTaken(LiveSession session, RegisterService command, RegisteredService registered) {
+        return registered != null
+                && command.getKeepOthers()
+                && registered.getSession() != session.id()
                 && !command.getOwnSessionsList().contains(registered.getSession());
     }
 
@@ -183,7 +194,7 @@ final class ServiceRegistry {
         if (registered == null || (wanted != 0 && wanted != registered.getRegistrationIndex())) {
             return Results.deregistered(false);
         }
-        unlink(key, registered);
+        remove(key, registered);
         tell(ServiceEvent.Kind.DEREGISTERED, registered);
         return Results.deregistered(true);
     }
@@ -194,30 +205,44 @@ final class ServiceRegistry {
         for (; count < maxCount && !session.services().isEmpty(); count++) {
             ServiceKey key = session.services().first();
             RegisteredService registered = services.get(key);
-            unlink(key, registered);
+            remove(key, registered);
             tell(ServiceEvent.Kind.EXPIRED, registered);
         }
         return count;
     }
 
-    private void link(ServiceKey key, RegisteredService registered) {
-        LiveSession session = sessions.owner(registered.getSession());
-        services.put(key, registered);
-        session.add(key);
-        bytes += registered.getInstance().getSerializedSize();
-        heapBytes += heapBytesOf(registered);
+    /** Adds or replaces an instance. An update by its own session changes no sorted collection. */
+    private void store(ServiceKey key, RegisteredService registered) {
+        RegisteredService before = services.put(key, registered);
+        account(registered, 1);
+        if (before != null) {
+            account(before, -1);
+            if (before.getSession() == registered.getSession()) {
+                return;
+            }
+            disown(key, before);
+        }
+        sessions.owner(registered.getSession()).add(key);
     }
 
-    private void unlink(ServiceKey key, RegisteredService registered) {
-        LiveSession session = sessions.owner(registered.getSession());
+    private void remove(ServiceKey key, RegisteredService registered) {
         services.remove(key);
-        session.remove(key);
-        subtract(registered);
+        disown(key, registered);
+        account(registered, -1);
     }
 
-    private void subtract(RegisteredService registered) {
-        bytes -= registered.getInstance().getSerializedSize();
-        heapBytes -= heapBytesOf(registered);
+    private void disown(ServiceKey key, RegisteredService registered) {
+        LiveSession session = sessions.owner(registered.getSession());
+        session.remove(key);
+    }
+
+    /** Called for each version of an instance that enters (1) or leaves (-1) the table, so health checkers also see a check disappear. */
+    private void account(RegisteredService registered, long sign) {
+        bytes += sign * registered.getInstance().getSerializedSize();
+        heapBytes += sign * heapBytesOf(registered);
+        if (registered.getIsFailingCheck() || registered.getInstance().containsMetadata(CHECK)) {
+            parkedReads.wake(new ParkedReads.CheckedTopic());
+        }
     }
 
     private void tell(ServiceEvent.Kind kind, RegisteredService registered) {
@@ -234,7 +259,7 @@ final class ServiceRegistry {
     void restore(RegisteredService registered) {
         ServiceKey key = keyOf(registered.getInstance());
         Invariant.check(!services.containsKey(key), "a service instance is registered once");
-        link(key, registered);
+        store(key, registered);
     }
 
     Optional<RegisteredService> find(ServiceKey key) {

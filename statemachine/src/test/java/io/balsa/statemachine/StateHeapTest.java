@@ -135,6 +135,20 @@ class StateHeapTest {
     }
 
     @Test
+    void anUpdatedInstanceSharesItsNamesWithItsKey() {
+        TestReplica replica = new TestReplica();
+        TestSession session = replica.open("registrar");
+        session.registers("shop", "a", "10.0.0.1");
+        session.registers("shop", "a", "10.0.0.2");
+
+        CoordinationState state = replica.machine().state();
+        ServiceKey key = state.sessions().find(session.id()).services().first();
+        ServiceInstance instance = state.services().find(key).orElseThrow().getInstance();
+        assertThat(instance.getName()).isSameAs(key.name());
+        assertThat(instance.getId()).isSameAs(key.id());
+    }
+
+    @Test
     void countsTwoBytesPerCharacterOfANameBeyondLatin1() {
         assertThat(HeapSize.of("€" + "a".repeat(499)) - HeapSize.of("é" + "a".repeat(499)))
                 .isEqualTo(500);

@@ -7,7 +7,9 @@ import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.KeyEvent;
 import io.balsa.statemachine.proto.KeyEvents;
 import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.ServiceEvent;
 import io.balsa.statemachine.proto.ServiceEvents;
+import io.balsa.statemachine.proto.ServiceInstance;
 import io.balsa.statemachine.proto.WatchKeys;
 import io.balsa.statemachine.proto.WatchServices;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +49,42 @@ class WatchCursorTest {
 
     private static long cursor(List<Answer> answers) {
         return answers.get(answers.size() - 1).getProgress().getThroughIndex();
+    }
+
+    @Test
+    void aHealthCheckerGetsEveryChangeOfACheckAndOtherwiseOnlyProgress() {
+        List<Answer> answers = follow(TestReplica.query()
+                .setWithProgress(true)
+                .setWatchServices(
+                        WatchServices.newBuilder().setOnlyChecked(true).setAfterIndex(replica.lastIndex())));
+        ServiceInstance plain =
+                ServiceInstance.newBuilder().setName("shop").setId("a").build();
+        ServiceInstance checked = plain.toBuilder().putMetadata("check", "tcp").build();
+        TestSession owner = replica.open("bob");
+        List<Long> indexes = new ArrayList<>();
+        List<Runnable> changes = List.of(
+                () -> owner.registers(checked),
+                () -> owner.registers(plain),
+                () -> session.reports("shop", "a", indexes.get(1), true),
+                () -> session.reports("shop", "a", indexes.get(1), false),
+                () -> owner.registers(checked),
+                () -> owner.deregisters("shop", "a"),
+                () -> owner.registers(checked),
+                owner::closes);
+
+        for (Runnable change : changes) {
+            for (int i = 0; i < 2 * HISTORY; i++) {
+                session.registers("shop", "busy", "10.0.0.1");
+            }
+            assertThat(replica.lastIndex() - cursor(answers)).isLessThan(HISTORY / 2);
+            change.run();
+            indexes.add(replica.lastIndex());
+        }
+
+        assertThat(answers)
+                .flatExtracting(answer -> answer.getServiceEvents().getEventsList())
+                .extracting(ServiceEvent::getIndex)
+                .isEqualTo(indexes);
     }
 
     @Test

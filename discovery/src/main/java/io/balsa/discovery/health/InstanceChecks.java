@@ -61,6 +61,11 @@ final class InstanceChecks implements ServiceListener, AutoCloseable {
         return new CheckMemory(CheckMemory.MAX_BYTES, this::warnOfFullMemory)::admit;
     }
 
+    @Override
+    public boolean needsOnlyCheckedInstances() {
+        return true;
+    }
+
     private void warnOfFullMemory() {
         if (otherwise.isPresent() && !hasWarned.getAndSet(true)) {
             LOG.warn(

@@ -22,6 +22,14 @@ public interface ServiceListener extends WatchListener {
         return Optional::of;
     }
 
+    /**
+     * For a health checker that watches all services. If true, the watch may skip the changes of instances that neither have nor fail a
+     * health check. The change that removes a check or clears a failure is still reported.
+     */
+    default boolean needsOnlyCheckedInstances() {
+        return false;
+    }
+
     /** Called after each change of an instance. */
     void onEvent(ServiceEvent event);
 

@@ -60,6 +60,7 @@ public final class ServiceWatchLoop extends WatchLoop implements ServiceWatch {
                     .setAfterIndex(index)
                     .setMaxEvents(MAX_EVENTS)
                     .setInChunks(true)
+                    .setOnlyChecked(listener.needsOnlyCheckedInstances())
                     .setSkipEvents(chunkedEvents)
                     .build();
             follow(chunkedEvents > 0 ? index + 1 : index, builder -> builder.setWatchServices(query), this::tell);

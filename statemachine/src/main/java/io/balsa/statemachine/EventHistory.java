@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.StreamSupport;
 
 /**
  * Stores the latest service events, so that a watch can resume on any server.
@@ -17,8 +18,19 @@ import java.util.Map;
  * <p>The events within the limits are replicated state. What this server remembers of dropped ones is not, so only watches may use it.
  */
 final class EventHistory {
+    private static final int PAGE_INDEXES = 32;
+
+    /** A page of this size takes no further entry, since a snapshot retains whole pages. */
+    private static final int PAGE_BYTES = 8 << 10;
+
     private final StateMachineLimits limits;
-    private final StateTable<Long, List<StoredEvent>> byIndex = StateTable.sorted();
+
+    /** The events of neighboring entries share a page, so that few of them change the tree. No event has a higher index than its page's key. */
+    private final StateTable<Long, List<StoredEvent>> pages = StateTable.sorted();
+
+    private List<StoredEvent> lastPage = List.of();
+    private long lastPageKey;
+    private long lastPageBytes;
     private long droppedThrough;
     private int count;
     private int failingChecks;
@@ -56,13 +68,7 @@ final class EventHistory {
             }
             return;
         }
-        // Only the list of the current entry grows, and no snapshot has that one.
-        List<StoredEvent> ofEntry = byIndex.get(event.getIndex());
-        if (ofEntry == null) {
-            ofEntry = new ArrayList<>(1);
-            byIndex.put(event.getIndex(), ofEntry);
-        }
-        ofEntry.add(stored);
+        append(stored);
         count(stored, 1);
         while (count > limits.of(StateLimit.EVENTS) || bytes > limits.of(StateLimit.EVENT_BYTES)) {
             dropOldest();
@@ -70,13 +76,48 @@ final class EventHistory {
         }
     }
 
+    private void append(StoredEvent event) {
+        if (fitsLastPage(event.index())) {
+            pages.beforeChange(lastPageKey);
+        } else {
+            lastPage = new ArrayList<>(1);
+            lastPageKey = event.index() + PAGE_INDEXES - 1;
+            lastPageBytes = 0;
+            pages.put(lastPageKey, lastPage);
+        }
+        lastPage.add(event);
+        lastPageBytes += event.encoded().size();
+    }
+
+    /** An entry is never split. An empty page has left the table. */
+    private boolean fitsLastPage(long index) {
+        return !lastPage.isEmpty()
+                && index <= lastPageKey
+                && (lastPageBytes < PAGE_BYTES
+                        || lastPage.get(lastPage.size() - 1).index() == index);
+    }
+
+    /** The events of the entry that starts at a position of a page; a view. */
+    private static List<StoredEvent> entryAt(List<StoredEvent> page, int start) {
+        int end = start + 1;
+        while (end < page.size() && page.get(end).index() == page.get(start).index()) {
+            end++;
+        }
+        return page.subList(start, end);
+    }
+
     private void dropOldest() {
-        Map.Entry<Long, List<StoredEvent>> oldest = byIndex.entries().iterator().next();
-        byIndex.remove(oldest.getKey());
-        droppedThrough = oldest.getKey();
+        Map.Entry<Long, List<StoredEvent>> page = pages.entries().iterator().next();
+        List<StoredEvent> oldest = new ArrayList<>(entryAt(page.getValue(), 0));
+        pages.beforeChange(page.getKey());
+        page.getValue().subList(0, oldest.size()).clear();
+        if (page.getValue().isEmpty()) {
+            pages.remove(page.getKey());
+        }
+        droppedThrough = oldest.get(0).index();
         long heapBytesBefore = heapBytes;
-        oldest.getValue().forEach(event -> count(event, -1));
-        dropped.add(oldest.getValue());
+        oldest.forEach(event -> count(event, -1));
+        dropped.add(oldest);
         droppedHeapBytes += heapBytesBefore - heapBytes;
     }
 
@@ -153,13 +194,25 @@ final class EventHistory {
 
     /** The events after this index, in one list for each index; a view. */
     Iterable<List<StoredEvent>> after(long index) {
-        return byIndex.from(index, false);
+        return () -> StreamSupport.stream(pages.from(index, false).spliterator(), false)
+                .<List<StoredEvent>>mapMulti((page, entries) -> {
+                    int start = page.size();
+                    while (start > 0 && page.get(start - 1).index() > index) {
+                        start--;
+                    }
+                    while (start < page.size()) {
+                        List<StoredEvent> entry = entryAt(page, start);
+                        entries.accept(entry);
+                        start += entry.size();
+                    }
+                })
+                .iterator();
     }
 
     /** Fixes the current events for a snapshot. */
     SnapshotSection cut() {
-        return byIndex.cut(
-                (index, events) -> events.stream().map(SnapshotRecords::of).toList());
+        return pages.cut(
+                (key, events) -> events.stream().map(SnapshotRecords::of).toList());
     }
 
     int size() {

@@ -19,7 +19,7 @@ import java.util.List;
  * @param encoded the {@link ServiceEvent}
  */
 record StoredEvent(long index, String name, String id, boolean isFailingCheck, ByteString encoded) {
-    /** The heap of an event, with the list of its log entry, without its names and its encoded bytes. */
+    /** The heap of an event, with a page of its own, without its names and its encoded bytes. */
     private static final int EVENT_HEAP_BYTES = 220;
 
     static StoredEvent of(ServiceEvent event) {

@@ -20,13 +20,17 @@ import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.client.SessionlessClient;
+import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Command;
+import io.balsa.statemachine.proto.OpenSession;
 import io.balsa.statemachine.proto.Put;
 import io.balsa.statemachine.proto.Query;
+import io.balsa.statemachine.proto.RegisterService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -337,6 +341,47 @@ class IdleWatchesTest {
 
         assertThat(reported).hasSize(1_000);
         assertThat(denials).isBetween(2, 10);
+    }
+
+    @Test
+    void theWatchOfAHealthCheckerSkipsInstancesWithoutACheck() {
+        commit(Command.newBuilder()
+                .setOpenSession(
+                        OpenSession.newBuilder().setTtlMillis(MINUTE).setNonce(ByteString.copyFrom(new byte[16]))));
+        List<String> ids = new ArrayList<>();
+        client.watchServices(Services.ALL, new ServiceListener() {
+            @Override
+            public boolean needsOnlyCheckedInstances() {
+                return true;
+            }
+
+            @Override
+            public void onList(ServiceList list) {}
+
+            @Override
+            public void onEvent(ServiceEvent event) {
+                ids.add(event.service().instance().id());
+            }
+        });
+        time.advance(1_000);
+
+        for (String key : List.of("zone", "check")) {
+            ServiceInstance instance =
+                    ServiceInstance.of("web", "with " + key, "10.0.0.1", 80).withMetadata(Map.of(key, "tcp"));
+            commit(Command.newBuilder()
+                    .setSession(1)
+                    .setSequence(leader.applied)
+                    .setRegisterService(RegisterService.newBuilder().setInstance(Wire.toProto(instance))));
+        }
+
+        assertThat(ids).containsExactly("with check");
+    }
+
+    private void commit(Command.Builder command) {
+        byte[] bytes = command.setVersion(1).build().toByteArray();
+        leader.apply(bytes);
+        follower.apply(bytes);
+        time.advance(1);
     }
 
     @Test

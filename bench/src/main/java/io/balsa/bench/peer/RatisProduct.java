@@ -9,8 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
@@ -37,6 +40,9 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisProduct extends PeerProduct {
     static final String NAME = "ratis";
 
+    /** The leader admits a client's requests one at a time, with two thread switches each, so one client hardly fills a batch. */
+    private static final int CLIENTS = 16;
+
     @Override
     public String name() {
         return NAME;
@@ -49,9 +55,10 @@ final class RatisProduct extends PeerProduct {
 
     @Override
     public String configuration() {
-        return "gRPC and defaults, with the election timeouts and limits of pending writes of its file store example, which its"
-                + " authors measure with; fsync: segmented log, memory: raft.server.log.use.memory=true. Commands by"
-                + " RaftClient.async(), as its documents show, which adds a hop over loopback.";
+        return "gRPC, with the election timeouts and write limits of its file store example. Under raft.server.log,"
+                + " append-entries.compose.enabled and log-metadata.enabled are false, as Apache Ozone's developers advise, and"
+                + " appender.wait-time.min has its default of 1 ms; fsync: segmented log, memory: use.memory=true. Commands by"
+                + " RaftClient.async() on " + CLIENTS + " clients in turn, which adds a hop over loopback.";
     }
 
     @Override
@@ -98,6 +105,10 @@ final class RatisProduct extends PeerProduct {
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(directory.resolve(id.toString()).toFile()));
         RaftServerConfigKeys.Log.setUseMemory(properties, durability == Durability.MEMORY);
+        // Each append would wait for the previous sync, and on two CPUs start a thread (HDDS-14874).
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+        // Each commit would add a log entry, which durability does not need (HDDS-13281).
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(3, TimeUnit.SECONDS));
         RaftServerConfigKeys.Write.setElementLimit(properties, 40_960);
@@ -111,17 +122,25 @@ final class RatisProduct extends PeerProduct {
         // Above its default of 100, send would block.
         RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, 40_960);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_MINUTE);
-        RaftClient client = RaftClient.newBuilder()
-                .setProperties(properties)
-                .setRaftGroup(group)
-                .setLeaderId(leader)
-                .build();
-        parts.add(client);
+        // A client completes futures under its lock, so a continuation that calls another client could deadlock.
+        ExecutorService continuations = Executors.newSingleThreadExecutor();
+        parts.add(continuations::shutdown);
+        List<RaftClient> clients = Stream.generate(() -> RaftClient.newBuilder()
+                        .setProperties(properties)
+                        .setRaftGroup(group)
+                        .setLeaderId(leader)
+                        .build())
+                .limit(CLIENTS)
+                .toList();
+        clients.forEach(parts::add);
+        AtomicLong sent = new AtomicLong();
         return (command, completion) -> {
-            var unused = client.async()
+            var unused = clients.get(Math.floorMod(sent.getAndIncrement(), CLIENTS))
+                    .async()
                     .send(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
-                    .whenComplete(
-                            (reply, failure) -> completion.done(failure != null ? failure : reply.getException()));
+                    .whenCompleteAsync(
+                            (reply, failure) -> completion.done(failure != null ? failure : reply.getException()),
+                            continuations);
         };
     }
 

@@ -4,8 +4,6 @@ import java.util.Collection;
 
 /** Markup of a page or a drawing. What is put into it as text stays text, whatever characters it has. */
 record Markup(String source) {
-    static final Markup NONE = new Markup("");
-
     /**
      * An element.
      *

@@ -45,12 +45,12 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         Markup chart = Chart.draw(figures.rows);
         Markup body = Markup.all(
                 Markup.of("p class='faint'", facts.getOrDefault("Machine", "")),
-                Markup.of("figure", chart),
-                Markup.of(
-                        "section",
-                        Tables.results(figures).html(),
-                        Markup.of("p class='faint'", Tables.LEGEND),
-                        Tables.findings(figures).html()),
+                Markup.of("p class='faint'", Chart.LEGEND),
+                Markup.of("figure", Chart.drawEach(figures.rows)),
+                Markup.of("h2", "Results"),
+                Markup.of("p class='faint'", Tables.LEGEND),
+                Markup.of("section", Tables.results(figures).html()),
+                Markup.of("section", Tables.findings(figures).html()),
                 Markup.of("h2", "Products and method"),
                 Markup.of(
                         "dl",
@@ -98,7 +98,7 @@ public record Report(String section, Figures figures, Map<String, String> facts)
         replace(
                 page.toAbsolutePath().resolveSibling(image),
                 Chart.draw(shown.rows).source() + "\n");
-        String chart = "![The scores of the table as bars](" + image + ")\n\n";
+        String chart = "![The results as bars](" + image + ")\n\n";
         String text = fill(
                 Files.readString(page),
                 name,

@@ -17,7 +17,7 @@ public final class Tables {
     static final String MARKS =
             "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit.";
     static final String LEGEND =
-            "The ratio is Balsa's score divided by the product's. ± is a 95 % confidence interval over the forks; with one fork it covers only the iterations, and understates the error.\n"
+            "For rates, a ratio below 1 means that Balsa is slower. ± is a 95 % confidence interval over the forks; with one fork it covers only the iterations, and understates the error.\n"
                     + MARKS;
 
     private static final Map<String, String> TITLES = Map.of(
@@ -75,7 +75,15 @@ public final class Tables {
     static Table results(Figures figures) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(List.of(
-                "operation", "product", "score", "ratio", "p50, ms", "p99, ms", "p99.9, ms", WarmUp.START, "CPU, µs"));
+                "operation",
+                "product",
+                "score",
+                "Balsa ÷ product",
+                "p50, ms",
+                "p99, ms",
+                "p99.9, ms",
+                WarmUp.START + ", ops/s",
+                "CPU, µs/op"));
         figures.rows.forEach((row, cells) -> {
             String label = row;
             for (Map.Entry<String, Cell> entry : cells.entrySet()) {

@@ -65,7 +65,7 @@ class BenchCommandIT {
         assertThat(page)
                 .content()
                 .startsWith("above\n")
-                .contains("| Balsa |", "| jgroups-raft |", "| ratio |")
+                .contains("| Balsa |", "| jgroups-raft |", "| Balsa ÷ product |")
                 .doesNotContain("stale");
         assertThat(directory.resolve("results.json")).content().contains("balsa-group", "jgroups-raft");
         assertThat(directory.resolve("results.tsv")).content().contains("balsa\tREPLICATE_IN_MEMORY:256/rate\t1\t");

@@ -94,6 +94,23 @@ class ReportTest {
     }
 
     @Test
+    void aChartHasRoomForTheWholeInterval() {
+        figures.rows.get(ROW).remove("redis");
+
+        // 1,000 ± 250 on a scale of 190 pixels that starts at 150.
+        assertThat(Chart.draw(figures.rows).source())
+                .contains("M150 50h152", "M264 50H340", "ops/s, higher is better", Chart.LEGEND);
+    }
+
+    @Test
+    void aChartOfAFixedRateShowsTheLatency() {
+        assertThat(Chart.draw(Map.of("free lock, 1000 per second", figures.rows.get(ROW)))
+                        .source())
+                .contains(">1,500†<", "median latency in µs, lower is better")
+                .doesNotContain("NaN");
+    }
+
+    @Test
     void theManualAndReadmeTakeTheResults() throws IOException {
         Path readme = Files.copy(Path.of("../README.md"), directory.resolve("README.md"));
         Path manual = Files.copy(

@@ -33,7 +33,7 @@ import org.openjdk.jmh.runner.IterationType;
 @Measurement(iterations = 5, time = 4)
 public abstract class LoadBenchmark extends OwnJvmBenchmark {
     /** With fewer operations in flight, the JIT compilers would need minutes. */
-    protected static final int WARM_UP_OUTSTANDING = 256;
+    public static final int WARM_UP_OUTSTANDING = 256;
 
     /** Operations per second, whose latency counts from when they were due; 0 for a closed loop. */
     @Param("0")

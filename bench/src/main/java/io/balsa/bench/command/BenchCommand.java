@@ -184,11 +184,12 @@ public final class BenchCommand implements Callable<Integer> {
         if (!options.jmhArguments.contains("gc")) {
             options.jmhArguments.addAll(List.of("-prof", "gc"));
         }
-        options.only = Objects.requireNonNullElse(options.only, "^put: .*, (1|16|256) in|^lock.*, 256 in");
+        options.only = Objects.requireNonNullElse(
+                options.only, "^put: .*, (1|16|256) in|(^lock|embedded|fsync|follower|^256 busy).*, 256 in");
         options.defaults(2, 20, 4);
         return run(
                 "compare",
-                options.presets().trials("as-users", "variants", "comparison").stream()
+                options.presets().trials("as-users", "compare", "variants", "comparison").stream()
                         .filter(trial -> trial.column().equals(Figures.BALSA))
                         .toList(),
                 options);

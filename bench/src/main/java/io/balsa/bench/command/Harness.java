@@ -163,20 +163,21 @@ final class Harness {
         return options.directory.resolve(turn.trial().name().replaceAll("[^A-Za-z0-9-]+", "-") + "-" + turn.round());
     }
 
-    /** An estimate: a start takes 7 s, and the mean warm-up five sixths of its limit. */
+    /** An estimate: a start and stop take 5.5 s, and the mean warm-up five sixths of its limit. */
     private long minutes(List<Turn> turns) {
         double measured =
                 Forks.iterations(options) * Forks.iterationTime(options).convertTo(TimeUnit.MILLISECONDS) / 1e3;
         double seconds = turns.stream()
                 .map(Turn::trial)
                 .filter(trial -> !trial.isMissing())
-                .mapToDouble(trial -> 7 + measured + (trial.isLoad() ? expectedWarmUp(trial) : 6))
+                .mapToDouble(trial -> 5.5 + measured + (trial.isLoad() ? expectedWarmUp(trial) : 6))
                 .sum();
         return (long) Math.ceil(seconds / 60);
     }
 
     private double expectedWarmUp(Trial trial) {
-        return options.warmUp == null ? Math.min(options.maxWarmUp, 60) * 5 / 6.0 : options.warmUpOf(trial);
+        double first = options.warmUp == null ? Math.min(options.maxWarmUp, 60) * 5 / 6.0 : options.warmUpOf(trial);
+        return trial.warmsUpTwice() ? 1.5 * first : first;
     }
 
     /** Such as {@code 1 or 3}. */

@@ -90,7 +90,8 @@ final class RunOptions {
         rounds = jmh().getForkCount().orElse(rounds);
         minRounds = Objects.requireNonNullElse(rounds, Math.max(published ? 3 : 1, defaultRounds));
         maxWarmUp = Objects.requireNonNullElse(maxWarmUp, published ? 120 : defaultMaxWarmUp);
-        measure = Objects.requireNonNullElse(measure, published ? 20 : defaultMeasure);
+        // Forks differ more than the iterations of one, so a longer measurement would hardly narrow the interval.
+        measure = Objects.requireNonNullElse(measure, Math.max(published ? 12 : 0, defaultMeasure));
         if (minRounds < 1
                 || measure <= 0
                 || Objects.requireNonNullElse(warmUp, maxWarmUp) < 0

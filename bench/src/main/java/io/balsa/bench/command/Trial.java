@@ -53,6 +53,13 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
         return parameters.containsKey("rate");
     }
 
+    /** A low or fixed load has a second warm-up, up to half as long as the first. */
+    boolean warmsUpTwice() {
+        String outstanding = parameters.get("outstanding");
+        return !parameters.get("rate").equals("0")
+                || (outstanding != null && Integer.parseInt(outstanding) < LoadBenchmark.WARM_UP_OUTSTANDING);
+    }
+
     Optional<Backend> backend() {
         return Optional.ofNullable(parameters.get("backend")).map(Backend::valueOf);
     }

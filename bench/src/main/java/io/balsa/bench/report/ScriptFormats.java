@@ -31,6 +31,7 @@ public final class ScriptFormats {
             Map.entry("EMBEDDED_LEASE", "lease and release, embedded node"),
             Map.entry("REPLICATE_DURABLY", "replicate, fsync"),
             Map.entry("REPLICATE_IN_MEMORY", "replicate, in memory"),
+            Map.entry("REPLICATE_ON_FOLLOWER", "replicate on a follower"),
             Map.entry("REPLICATE_STORE", "replicate, RocksDB"),
             Map.entry("ONE_GROUP", "1 busy group"),
             Map.entry("SOME_GROUPS", "16 busy groups"),

@@ -51,11 +51,15 @@ class BenchCommandTest {
                     --quick --only fsync.*:.balsa --rounds 2      ; 6 trials
                     --targets --only continuations:.balsa         ; 7 trials
                     --full --only JVM,.1.outstanding:|round.trip  ; 7 trials
-                    as-users --only ^put:.balsa,.16 --warm-up 200 ; 5 trials, about 52 minutes
+                    as-users --only ^put:.balsa,.16 --warm-up 200 ; 5 trials, about 77 minutes
                     --full                                        ; fsync, TCP, 4096 outstanding, 16384 B: zookeeper
                     as-users --only ^put:.redis$                  ; put: redis, 16 in flight
                     as-users --only busy.group                    ; 256 busy groups: balsa, 4096 in flight
                     compare pom.xml -prof jfr                     ; put: before, 256 in flight
+                    compare pom.xml                               ; replicate, fsync: before, 256 in flight
+                    compare pom.xml                               ; replicate on a follower: before, 256 in flight
+                    compare pom.xml                               ; 256 busy groups: before, 256 in flight
+                    compare pom.xml                               ; embedded node: before, 256 in flight
                     rocksdb --megabytes 50                        ; restart with 5 MB: balsa
                     partitions --counts 7,8 --sessions 4          ; partitions, count=7, instances=4, event=CRASH
                     """)

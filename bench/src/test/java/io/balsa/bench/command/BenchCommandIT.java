@@ -23,7 +23,8 @@ class BenchCommandIT {
 
     private String run(String arguments) {
         StringWriter output = new StringWriter();
-        String shortly = " --rounds=1 --warm-up=0 --settle=0 --measure=0.4 --directory=" + directory;
+        // Forks inherit the heap limit of this JVM, which is below the initial heap of GroupsBenchmark.
+        String shortly = " --jvm=-Xmx3g --rounds=1 --warm-up=0 --settle=0 --measure=0.4 --directory=" + directory;
         assertThat(BenchCommand.commandLine()
                         .setOut(new PrintWriter(output))
                         .execute((arguments + shortly).split(" ", -1)))

@@ -19,11 +19,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One call of a client: attempts at one server after another, a backoff after all servers have been tried, and exactly one result. It knows
- * whether any attempt may have had an effect. {@link TimedCall} has its timeouts. Owned by the loop once it is submitted.
+ * whether any attempt may have had an effect. {@link TimedCall} has its timeouts, and {@link ChargedCall} its limits.
+ * Owned by the loop once it is submitted.
  *
  * @param <T> the type of the result
  */
-public abstract class Call<T> extends TimedCall {
+public abstract class Call<T> extends ChargedCall {
     private static final Runnable NOTHING = Call::doNothing;
 
     // Of CallList.
@@ -31,16 +32,8 @@ public abstract class Call<T> extends TimedCall {
     Call<?> previous;
     Call<?> next;
 
-    private final CallRoom.Kind kind;
     private final String subject;
-    private final long bytes;
     private final CallFuture<T> future = new CallFuture<>(this);
-
-    /** The limit for which it counts until its future completes; null if it is not charged. */
-    private CallRoom room;
-
-    /** The limit for which it counts from its end until its last response; null otherwise. */
-    private CallRoom leftIn;
 
     private boolean completesInLoop;
 
@@ -49,9 +42,6 @@ public abstract class Call<T> extends TimedCall {
 
     /** Null until the first attempt fails. */
     private FailedAttempts failures;
-
-    /** Requests of this call without a response. A server that hangs may keep them after the end of the call. */
-    private int unanswered;
 
     private int attempt;
 
@@ -79,10 +69,8 @@ public abstract class Call<T> extends TimedCall {
 
     /** @param startNanos the start of its timeout */
     Call(Dispatcher dispatcher, CallRoom.Kind kind, String subject, long bytes, long startNanos, long timeoutNanos) {
-        super(dispatcher, startNanos, timeoutNanos);
-        this.kind = kind;
+        super(dispatcher, kind, bytes, startNanos, timeoutNanos);
         this.subject = subject;
-        this.bytes = bytes;
     }
 
     private static void doNothing() {}
@@ -115,7 +103,7 @@ public abstract class Call<T> extends TimedCall {
 
     /** Whether an attempt without a response may have had an effect. */
     private boolean hasEffect() {
-        return kind == CallRoom.Kind.UPKEEP || kind == CallRoom.Kind.COMMAND;
+        return kind() == CallRoom.Kind.UPKEEP || kind() == CallRoom.Kind.COMMAND;
     }
 
     /** Whether the call may be sent again although an earlier attempt may have had its effect. Asked only when the attempt is given up. */
@@ -154,22 +142,8 @@ public abstract class Call<T> extends TimedCall {
     /** Called once when the call has ended. */
     void ended() {}
 
-    final CallRoom.Kind kind() {
-        return kind;
-    }
-
     final CompletableFuture<T> future() {
         return future;
-    }
-
-    final long bytes() {
-        return bytes;
-    }
-
-    /** Counts this call for a limit, and returns whether it is within it. */
-    final boolean charge(CallRoom limit) {
-        room = limit;
-        return limit.enter(bytes);
     }
 
     /** For a call whose continuations use the state of the loop. */
@@ -225,7 +199,7 @@ public abstract class Call<T> extends TimedCall {
         if (ended) {
             return;
         }
-        if (kind != CallRoom.Kind.COMMAND
+        if (kind() != CallRoom.Kind.COMMAND
                 || !needsLeader()
                 || !dispatcher.route().defers(this)) {
             attemptLeader();
@@ -294,7 +268,7 @@ public abstract class Call<T> extends TimedCall {
         int current = ++attempt;
         inFlightTo = address;
         takeBack = NOTHING;
-        unanswered++;
+        countRequest();
         if (trace != null) {
             trace.sentTo(address);
         }
@@ -368,10 +342,7 @@ public abstract class Call<T> extends TimedCall {
 
     /** Takes the one response to an attempt. */
     final void responded(int which, String address, ClientResponse response) {
-        if (--unanswered == 0 && leftIn != null) {
-            leftIn.leave(bytes);
-            leftIn = null;
-        }
+        countResponse();
         Endpoints endpoints = dispatcher.endpoints();
         endpoints.heard(address);
         ClientResponse meaning = ended ? response : interpret(address, response);
@@ -572,10 +543,7 @@ public abstract class Call<T> extends TimedCall {
         inFlightTo = null;
         takeBack = NOTHING;
         stopClocks();
-        if (room != null && unanswered > 0) {
-            leftIn = dispatcher.leftRequests(kind);
-            leftIn.enter(bytes);
-        }
+        chargeLeftRequests();
         if (trace != null) {
             trace.ended(Optional.ofNullable(exception));
         }
@@ -592,12 +560,7 @@ public abstract class Call<T> extends TimedCall {
     /** Passes on the result, or else the failure. */
     void deliver(T value, RequestException exception) {
         Runnable completion = () -> {
-            // The call counts for its limit until its future completes. If the executor is stuck, new calls
-            // therefore fail, and its queue does not grow.
-            if (room != null) {
-                room.leave(bytes);
-                room = null;
-            }
+            releaseCharge();
             Futures.complete(future, value, exception);
         };
         if (completesInLoop) {

@@ -14,6 +14,7 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
+import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.storage.FormerLog;
 import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
@@ -213,14 +214,17 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             return machine.apply(entry);
         }
         GroupSessions.Step step = sessions.take(entry);
-        byte[] response = sessions.respond(step, execute(step.entry()));
+        byte[] response = sessions.respond(step, execute(step.entry(), SessionCommand.isIn(entry.payload())));
         verified.applied(entry);
         return response;
     }
 
-    private byte[] execute(LogEntry entry) {
+    /** @param isCopy whether the command was copied out of a session's envelope */
+    private byte[] execute(LogEntry entry, boolean isCopy) {
         try {
-            return machine.apply(entry);
+            return isCopy && machine instanceof ReplicatedStateMachine<?> state
+                    ? state.apply(entry, entry.payload())
+                    : machine.apply(entry);
         } catch (OutOfMemoryError failure) {
             throw failure;
         } catch (RuntimeException | Error failure) {

@@ -63,12 +63,16 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
 
     @Override
     public byte[] apply(LogEntry entry) {
+        // A copy, because the log still holds the entry and sends it to other members.
+        return apply(entry, entry.payload().clone());
+    }
+
+    /** @param command a copy of the entry's payload, which the application may keep and change */
+    byte[] apply(LogEntry entry, byte[] command) {
         index = entry.index();
         timeMillis = entry.timeMillis();
         state.advance(index, timeMillis);
-        // A copy, because the log still holds the entry and sends it to other members. An application may keep the
-        // array and change it.
-        return entry.type() == EntryType.COMMAND ? state.apply(entry.payload().clone()) : EMPTY;
+        return entry.type() == EntryType.COMMAND ? state.apply(command) : EMPTY;
     }
 
     @Override

@@ -289,6 +289,16 @@ class RaftGroupTest {
     }
 
     @Test
+    void theClientOfAHaltedMemberFailsItsCallsInsteadOfRetrying() {
+        RaftGroup<Words> group = startAlone(Words::new);
+        for (String command : List.of("fail", "tea=3")) {
+            assertFails(group.client().propose(command(command), Duration.ofDays(1), true))
+                    .isInstanceOf(RequestException.class)
+                    .withMessageContaining("node n1 halted: Words failed");
+        }
+    }
+
+    @Test
     void theLogIsKeptIfTheStateCantBeWritten() throws Exception {
         Members members = new Members("n1");
         Words broken = new Words();

@@ -11,7 +11,7 @@ public interface Task {
     /**
      * One turn.
      *
-     * @return how much was done; 0 if there was nothing to do
+     * @return how much was done; 0 if it needs no further turn before a signal or the end of its idle time
      */
     int doWork();
 

@@ -2,8 +2,6 @@ package io.balsa.raft.threads;
 
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -30,8 +28,7 @@ abstract class TaskThread {
 
     // Used by this thread only.
     private ThreadSlot current;
-    private final Queue<ThreadSlot> timers =
-            new PriorityQueue<>((one, other) -> Long.signum(one.queuedNanos - other.queuedNanos));
+    final TimerHeap timers = new TimerHeap();
     private boolean othersGoFirst = true;
     private final Set<Runnable> delayed = new HashSet<>();
     private long delayedSinceNanos;
@@ -69,40 +66,6 @@ abstract class TaskThread {
     final void enqueue(ThreadSlot slot) {
         ready[slot.kind().ordinal()].add(slot);
         wake();
-    }
-
-    /** Signals a task at a time, instead of the one that was set before. Most turns postpone it, which leaves the heap as it is. By this thread only. */
-    final void setTimer(ThreadSlot slot, long dueNanos) {
-        slot.dueNanos = dueNanos;
-        if (!slot.hasTimer || dueNanos - slot.queuedNanos < 0) {
-            cancelTimer(slot);
-            slot.queuedNanos = dueNanos;
-            slot.hasTimer = timers.add(slot);
-        }
-    }
-
-    /** By this thread only. */
-    final void cancelTimer(ThreadSlot slot) {
-        if (slot.hasTimer) {
-            slot.hasTimer = false;
-            timers.remove(slot);
-        }
-    }
-
-    /** Signals the tasks whose timers are due, and returns the time until the next one. */
-    private long fireTimers(long now) {
-        for (ThreadSlot slot = timers.peek(); slot != null; slot = timers.peek()) {
-            if (slot.dueNanos - now <= 0) {
-                cancelTimer(slot);
-                slot.signal();
-            } else if (slot.dueNanos != slot.queuedNanos) {
-                cancelTimer(slot);
-                setTimer(slot, slot.dueNanos);
-            } else {
-                return slot.dueNanos - now;
-            }
-        }
-        return Long.MAX_VALUE;
     }
 
     final synchronized void remove(ThreadSlot slot) {
@@ -150,15 +113,18 @@ abstract class TaskThread {
         delayed.clear();
         for (ThreadSlot slot : slots) {
             current = slot;
-            slot.tell(failure);
-            slot.stop();
+            try {
+                slot.tell(failure);
+            } finally {
+                slot.stop();
+            }
         }
         current = null;
     }
 
     private long giveDueTurns() {
         long now = nanoTime();
-        fireTimers(now);
+        timers.fire(now);
         boolean anyTurn = false;
         boolean anyWaits = false;
         for (ReadyQueue queue : ready) {
@@ -185,7 +151,7 @@ abstract class TaskThread {
         }
         othersGoFirst = anyTurn || !anyWaits;
         runDelayed();
-        long idle = fireTimers(now);
+        long idle = timers.fire(now);
         return isAnySignalled() ? 0 : idle;
     }
 

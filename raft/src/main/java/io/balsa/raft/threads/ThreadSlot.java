@@ -20,6 +20,9 @@ class ThreadSlot implements TaskSlot {
     private static final AtomicReferenceFieldUpdater<ThreadSlot, Stage> STAGE =
             AtomicReferenceFieldUpdater.newUpdater(ThreadSlot.class, Stage.class, "stage");
 
+    /** Later times could not be compared by their difference. */
+    private static final long MAX_TIMER_NANOS = Long.MAX_VALUE / 4;
+
     private final TaskKind kind;
     private final Optional<WorkerThread> ownThread;
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -39,10 +42,8 @@ class ThreadSlot implements TaskSlot {
     /** The link of a {@link ReadyQueue}. */
     ThreadSlot next;
 
-    // The timer, which belongs to TaskThread. It may be queued under an earlier time than it is due.
-    boolean hasTimer;
-    long dueNanos;
-    long queuedNanos;
+    /** Its position in a {@link TimerHeap}. */
+    int timerPosition;
 
     /** @param ownThread ends with the task */
     ThreadSlot(TaskKind kind, TaskThread thread, Optional<WorkerThread> ownThread) {
@@ -148,7 +149,8 @@ class ThreadSlot implements TaskSlot {
             return run(now);
         } finally {
             // Last, since a task that has moved may have its next turn at once.
-            if (!ending.get() && !STAGE.compareAndSet(this, Stage.RUNNING, Stage.IDLE)) {
+            if (!ending.get() && (stopping || !STAGE.compareAndSet(this, Stage.RUNNING, Stage.IDLE))) {
+                stage = Stage.SIGNALLED;
                 thread.enqueue(this);
             }
         }
@@ -157,7 +159,7 @@ class ThreadSlot implements TaskSlot {
     private long run(long now) {
         TaskThread here = thread;
         if (stopping || ending.get()) {
-            here.cancelTimer(this);
+            here.timers.cancel(this);
             end();
             return now;
         }
@@ -175,15 +177,15 @@ class ThreadSlot implements TaskSlot {
             long endedNanos = here.nanoTime();
             if (work > 0) {
                 stage = Stage.SIGNALLED;
-            } else if (idle == Long.MAX_VALUE) {
-                here.cancelTimer(this);
+            } else if (idle > MAX_TIMER_NANOS) {
+                here.timers.cancel(this);
             } else {
-                here.setTimer(this, here.dueNanos(endedNanos, idle));
+                here.timers.set(this, here.dueNanos(endedNanos, idle));
             }
             took(now, endedNanos, work);
             return endedNanos;
         } catch (Throwable failure) {
-            here.cancelTimer(this);
+            here.timers.cancel(this);
             fail(failure);
             return here.nanoTime();
         }
@@ -201,7 +203,7 @@ class ThreadSlot implements TaskSlot {
     final void moveTo(TaskThread other) {
         // First, since it fails if the system has no thread left. The task is then still on this one, which ends it.
         other.ensureStarted();
-        thread.cancelTimer(this);
+        thread.timers.cancel(this);
         thread.remove(this);
         thread = other;
         stage = Stage.SIGNALLED;

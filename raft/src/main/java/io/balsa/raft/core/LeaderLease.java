@@ -30,6 +30,7 @@ final class LeaderLease {
     private final Map<NodeId, Long> promises = new HashMap<>();
     private final Deque<Round> unconfirmed = new ArrayDeque<>();
     private long confirmedSentMillis = Long.MIN_VALUE;
+    private long shortestMillis;
     private long leaseMillis;
     private boolean givenUp;
 
@@ -40,8 +41,13 @@ final class LeaderLease {
     }
 
     private void update() {
-        long shortest = promises.values().stream().reduce(ownTimeoutMillis, Math::min);
-        leaseMillis = shortest * (100 - maxClockDriftPercent) / 100 - TICK_GRAIN_MILLIS;
+        shortestMillis = promises.values().stream().reduce(ownTimeoutMillis, Math::min);
+        leaseMillis = shortestMillis * (100 - maxClockDriftPercent) / 100 - TICK_GRAIN_MILLIS;
+    }
+
+    /** The shortest election timeout of this leader and the followers that have responded. */
+    long shortestTimeoutMillis() {
+        return shortestMillis;
     }
 
     /** Notes how long a follower votes for no other candidate after it has heard from this leader. */
@@ -52,7 +58,7 @@ final class LeaderLease {
         }
     }
 
-    /** Notes that a round of heartbeats is about to be sent. */
+    /** Notes that a round is about to be sent, with heartbeats or entries. */
     void roundBegins(long round, long nowMillis) {
         unconfirmed.addLast(new Round(round, nowMillis));
     }

@@ -124,10 +124,10 @@ final class Replication {
 
     /**
      * Whether all followers are about to get entries, which can carry the next round. Their response waits for the disk, so a follower that has been silent for a
-     * while gets a real heartbeat in good time. So do all once per election timeout, which measures the network alone.
+     * while gets a real heartbeat in good time. So do all about once per election timeout, which measures the network alone.
      */
     private boolean entriesReplaceHeartbeat() {
-        long timeoutMillis = server.options.electionTimeoutMillis();
+        long timeoutMillis = lease.shortestTimeoutMillis();
         if (roundBeganMillis == server.nowMillis || server.nowMillis - heartbeatSentMillis >= timeoutMillis) {
             return false;
         }
@@ -367,7 +367,7 @@ final class Replication {
             followers.values().forEach(progress -> progress.committed(server.nowMillis));
             server.log.release(neededFrom());
             if (index == server.log.lastIndex()) {
-                notice.measure(server.nowMillis - appendedMillis);
+                notice.measure(server.nowMillis - appendedMillis, server.nowMillis);
             }
         }
     }

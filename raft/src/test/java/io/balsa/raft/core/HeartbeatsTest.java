@@ -64,8 +64,17 @@ class HeartbeatsTest {
     })
     void onlyLastingQueuesDelayTheNoticeOfACommit(String host, long first, long second, long third, long delayMillis) {
         CommitNotice notice = new CommitNotice();
-        List.of(first, second, third).forEach(notice::measure);
+        List.of(first, second, third).forEach(millis -> notice.measure(millis, 0));
         assertThat(notice.delayMillis()).as(host).isEqualTo(delayMillis);
+    }
+
+    @Test
+    void aLinkThatStaysSlowStopsDelayingNotices() {
+        CommitNotice notice = new CommitNotice();
+        notice.measure(1, 0);
+        notice.measure(30, 1_000);
+        notice.measure(30, 30_000);
+        assertThat(notice.delayMillis()).isEqualTo(2);
     }
 
     @Test

@@ -381,6 +381,13 @@ final class BackendLease implements LockLease {
             backend.lapsed(holding());
         } else if (autoRenew) {
             renewByItself();
+        } else {
+            synchronized (this) {
+                // A full heap may have kept a renewal from moving the timer.
+                if (state == State.HELD) {
+                    setTimer(NEVER);
+                }
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
@@ -63,6 +64,9 @@ final class Applier implements Task {
     /** How often to check whether the snapshot writer has caught up. */
     private static final long WRITER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** Applied entries count as memory in use until the driver hears of them. */
+    private static final long MAX_UNREPORTED_BYTES = 64 << 10;
+
     private static final byte[] EMPTY = new byte[0];
     private static final AtomicLongFieldUpdater<Applier> LAST_APPLIED =
             AtomicLongFieldUpdater.newUpdater(Applier.class, "lastApplied");
@@ -111,8 +115,11 @@ final class Applier implements Task {
     /** The last committed entry that was submitted. Used by the driver only. */
     private long handedIndex;
 
-    /** Whether the core holds back committed entries until earlier ones are applied. */
-    private volatile boolean isHeldBack;
+    /** The size of the entries that were submitted since all were last applied. Used by the driver only. */
+    private long handedBytes;
+
+    /** Whether the driver waits for entries to be applied. */
+    private volatile boolean isAwaitedByDriver;
 
     private volatile long lastApplied;
     /** When this server last applied an entry. */
@@ -152,14 +159,19 @@ final class Applier implements Task {
 
     /** Adds committed entries. By the driver only, in order. */
     void committed(List<LogEntry> entries) {
+        handedBytes = Entries.sizeOf(entries) + (lastApplied < handedIndex ? handedBytes : 0);
         handedIndex = entries.get(entries.size() - 1).index();
         submit(new Committed(entries));
     }
 
-    /** Signals the driver once more than the known index is applied, if it has not submitted all committed entries. By the driver only. */
-    void signalIfHeldBack(long commitIndex, long knownIndex) {
-        isHeldBack = commitIndex > Math.max(handedIndex, knownIndex);
-        if (isHeldBack && lastApplied > knownIndex) {
+    /**
+     * Signals the driver once more than the known index is applied, if that frees much memory or lets it submit further entries. Otherwise its next turn is
+     * early enough. By the driver only, after each turn.
+     */
+    void signalIfAwaited(long commitIndex, long knownIndex) {
+        isAwaitedByDriver =
+                commitIndex > knownIndex && (commitIndex > handedIndex || handedBytes > MAX_UNREPORTED_BYTES);
+        if (isAwaitedByDriver && lastApplied > knownIndex) {
             driver.signal();
         }
     }
@@ -388,8 +400,9 @@ final class Applier implements Task {
         work += reads.serveBacklog();
         reads.answerReplied();
         if (applied) {
+            // This volatile write also keeps the read below behind the lazy write of lastApplied.
             appliedNanos = clock.nanoTime();
-            if (isHeldBack || nextDeadlineMillis != StateMachine.NO_DEADLINE) {
+            if (isAwaitedByDriver || nextDeadlineMillis != StateMachine.NO_DEADLINE) {
                 driver.signal();
             }
             onApplied.run();

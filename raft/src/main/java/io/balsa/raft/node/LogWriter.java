@@ -146,7 +146,6 @@ final class LogWriter implements Task {
         wakeup.signal();
     }
 
-    /** @return at least the number of appended entries */
     @Override
     public int doWork() {
         if (failure != null) {
@@ -190,7 +189,8 @@ final class LogWriter implements Task {
             log.truncatePrefix(Math.min(compactBelow, log.lastIndex() + 1));
             groupSync.ifPresent(GroupSync::freed);
         }
-        return work;
+        // A further turn would find no work, and wait in the thread's queue behind all busy groups.
+        return groupSync.isPresent() && queue.isEmpty() ? 0 : work;
     }
 
     @Override

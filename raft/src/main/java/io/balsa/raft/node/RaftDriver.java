@@ -304,7 +304,7 @@ final class RaftDriver implements Task {
             observeChanges();
             settleReceivedSnapshot();
         }
-        applier.signalIfHeldBack(core.commitIndex(), steppedApplied);
+        applier.signalIfAwaited(core.commitIndex(), steppedApplied);
         if (quiescence == null) {
             return work + ticks;
         }
@@ -518,7 +518,9 @@ final class RaftDriver implements Task {
         clients.confirmReads(ready);
         meet();
         ready.roleChange().ifPresent(this::changeRole);
-        snapshots.ifPresent(transfer -> transfer.carryOut(ready.snapshots()));
+        if (!Objects.equals(ready.snapshots(), Ready.Snapshots.NONE)) {
+            snapshots.ifPresent(transfer -> transfer.carryOut(ready.snapshots()));
+        }
         settleReceivedSnapshot();
         return true;
     }

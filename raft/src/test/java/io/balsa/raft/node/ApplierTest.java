@@ -70,18 +70,23 @@ class ApplierTest {
     }
 
     @Test
-    void theDriverIsSignalledOnlyIfItHoldsEntriesBack() {
+    void theDriverIsSignalledOnlyIfItHoldsEntriesBackOrMuchMemoryIsFreed() {
         apply(add(1, "a"));
-        applier.signalIfHeldBack(1, 0);
+        applier.signalIfAwaited(1, 0);
         assertThat(driverSignals).isZero();
 
-        applier.signalIfHeldBack(3, 0);
+        applier.signalIfAwaited(3, 0);
         assertThat(driverSignals).as("applied before the driver asked").isEqualTo(1);
 
         applier.committed(List.of(add(2, "b")));
-        applier.signalIfHeldBack(3, 1);
+        applier.signalIfAwaited(3, 1);
         applier.doWork();
         assertThat(driverSignals).as("applied afterwards").isEqualTo(2);
+
+        applier.committed(List.of(add(3, "c".repeat(100_000))));
+        applier.signalIfAwaited(3, 2);
+        applier.doWork();
+        assertThat(driverSignals).as("a large entry").isEqualTo(3);
     }
 
     @Test

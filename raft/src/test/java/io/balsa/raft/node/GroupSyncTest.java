@@ -78,7 +78,7 @@ class GroupSyncTest {
     private static void append(LogWriter writer, TestLog log, long sequence) {
         LogEntry entry = new LogEntry(log.lastIndex() + 1, 1, EntryType.COMMAND, 0, new byte[8]);
         writer.submit(new Ready.Append(sequence, List.of(entry)));
-        assertThat(writer.doWork()).isPositive();
+        assertThat(writer.doWork()).as("needs no further turn").isZero();
     }
 
     @Test

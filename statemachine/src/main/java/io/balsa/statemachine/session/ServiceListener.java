@@ -37,7 +37,7 @@ public interface ServiceListener extends WatchListener {
      * Called about every 20 seconds while nothing changes and a leader can be reached. So the owner of a copy of the list
      * knows its age.
      *
-     * @param ago the time since the question that the cluster has answered. There was no other change at that time
+     * @param ago the time since the question that the cluster has answered. At that time, the listener had every change that it needs
      */
     default void onUnchanged(Duration ago) {}
 }

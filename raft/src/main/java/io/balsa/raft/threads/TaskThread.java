@@ -63,6 +63,8 @@ abstract class TaskThread {
     }
 
     /** Queues a task for a turn. From any thread, once per turn. */
+    // An array, since iterating over an EnumMap would need heap.
+    @SuppressWarnings("EnumOrdinal")
     final void enqueue(ThreadSlot slot) {
         ready[slot.kind().ordinal()].add(slot);
         wake();

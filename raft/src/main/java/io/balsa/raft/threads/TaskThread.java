@@ -56,10 +56,12 @@ abstract class TaskThread {
     void ensureStarted() {}
 
     /** Makes a task one of this thread's. From any thread. */
-    synchronized void add(ThreadSlot slot) {
-        ThreadSlot[] more = Arrays.copyOf(slots, slots.length + 1);
-        more[slots.length] = slot;
-        slots = more;
+    void add(ThreadSlot slot) {
+        synchronized (this) {
+            ThreadSlot[] more = Arrays.copyOf(slots, slots.length + 1);
+            more[slots.length] = slot;
+            slots = more;
+        }
     }
 
     /** Queues a task for a turn. From any thread, once per turn. */

@@ -115,6 +115,8 @@ final class Ledger {
         if (node.isStranger()) {
             return;
         }
+        // A save that a crash interrupted may have reached the disk.
+        votes.saved(node.id(), node.disk().hardState());
         HardState before = saved.getOrDefault(node.id(), HardState.INITIAL);
         require(
                 node.disk().hardState().term() >= before.term(),

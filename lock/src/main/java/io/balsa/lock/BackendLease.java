@@ -68,6 +68,9 @@ final class BackendLease implements LockLease {
     private Runnable cancelTimer = () -> {};
     private CompletableFuture<Boolean> releasing;
 
+    /** Whether a full heap has interrupted a release. The lock then expires, unless the application retries. */
+    private volatile boolean isAbandoned;
+
     /** Compared by identity, because an application may add the same action twice and remove it once. */
     private static final class Listener {
         private final Runnable action;
@@ -301,16 +304,30 @@ final class BackendLease implements LockLease {
 
     /** Releases the lock. The future completes on a thread of the backend. */
     CompletableFuture<Boolean> beginRelease() {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> result = null;
+        try {
+            result = new CompletableFuture<>();
+            sendRelease(result);
+            return result;
+        } catch (Error failure) {
+            // Allocates nothing, and does not wait: the caller itself may have filled the heap.
+            isAbandoned = true;
+            if (result != null) {
+                result.complete(false);
+            }
+            throw failure;
+        }
+    }
+
+    private void sendRelease(CompletableFuture<Boolean> result) {
         boolean again;
         leases.releasing(this, result);
         synchronized (this) {
-            boolean failedBefore = releasing != null && releasing.isCompletedExceptionally();
-            if (state == State.LOST || (state == State.RELEASED && !failedBefore)) {
-                result.complete(false);
-                return result;
-            }
             again = state == State.RELEASED;
+            if (state == State.LOST || (again && !isAbandoned && !releasing.isCompletedExceptionally())) {
+                result.complete(false);
+                return;
+            }
             state = State.RELEASED;
             listeners.clear();
             if (!renewsUntilReleased()) {
@@ -318,16 +335,17 @@ final class BackendLease implements LockLease {
             }
             releasing = result;
         }
-        // Outside of the synchronized block, because continuations of other leases may run here and synchronize on
-        // those leases.
-        Futures.begin(() -> backend.release(holding())).whenComplete((released, failure) -> {
-            Futures.complete(result, released, failure);
-            stopTimer();
-        });
-        if (!again) {
-            ended();
+        try {
+            // Outside the monitor, because continuations of other leases may run here and synchronize on those.
+            Futures.begin(() -> backend.release(holding())).whenComplete((released, failure) -> {
+                Futures.complete(result, released, failure);
+                stopTimer();
+            });
+        } finally {
+            if (!again) {
+                ended();
+            }
         }
-        return result;
     }
 
     @Override
@@ -379,7 +397,7 @@ final class BackendLease implements LockLease {
     private void onTimer() {
         if (holding().remainingNanos(timer) <= 0 && lose("it ran out without being renewed in time")) {
             backend.lapsed(holding());
-        } else if (autoRenew) {
+        } else if (autoRenew && !isAbandoned) {
             renewByItself();
         } else {
             synchronized (this) {

@@ -147,7 +147,8 @@ public final class LeasingLock implements DistributedLock {
                     if (!isBlocking) {
                         leases.gets(key, origin, false);
                     }
-                    if (!Futures.complete(result, value, failure)) {
+                    // A full heap may have failed the call after the lease had begun.
+                    if (!Futures.complete(result, value, failure) || failure != null) {
                         origin.release();
                     }
                 }));

@@ -44,6 +44,7 @@ final class FakeSession implements Session, Locks {
     private boolean holdsAcquisitionsBack;
     private RequestException acquisitionFailure;
     private IllegalArgumentException renewalRefusal;
+    private Error releaseFailure;
     private int acquisitions;
     private final List<Runnable> onAcquisition = new ArrayList<>();
     private final List<Runnable> heldBack = new ArrayList<>();
@@ -80,6 +81,11 @@ final class FakeSession implements Session, Locks {
     /** From now on acquisitions fail; null: no more. */
     void failsAcquisitions(RequestException failure) {
         acquisitionFailure = failure;
+    }
+
+    /** From now on releases throw before they are sent; null: no more. */
+    void failsReleases(Error failure) {
+        releaseFailure = failure;
     }
 
     /** From now on renewals are refused at once. */
@@ -154,6 +160,9 @@ final class FakeSession implements Session, Locks {
 
     @Override
     public CompletableFuture<Boolean> releaseAsync(LockId id) {
+        if (releaseFailure != null) {
+            throw releaseFailure;
+        }
         released.add(id);
         return releases.isEmpty() ? CompletableFuture.completedFuture(true) : releases.remove(0);
     }

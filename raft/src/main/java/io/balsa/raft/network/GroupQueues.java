@@ -1,9 +1,9 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.core.Message;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -12,6 +12,8 @@ import java.util.Queue;
  * Messages that wait for the same connection: one queue for each group, which take turns, with a common limit of messages and bytes. A
  * queue may grow to half of the space that the others leave, so a group that sends a lot always leaves space for them. Thread-safe.
  */
+// An ArrayDeque that fails to grow in a full heap looks empty afterwards, which would strand all waiting groups.
+@SuppressWarnings("JdkObsolete")
 final class GroupQueues {
     /** A message, and the group that sends it. */
     record Waiting(String group, Message message) {}
@@ -27,7 +29,7 @@ final class GroupQueues {
 
     private static final class GroupQueue {
         private final String group;
-        private final Queue<Message> messages = new ArrayDeque<>();
+        private final Queue<Message> messages = new LinkedList<>();
         private long bytes;
         /** The bytes that were taken in the current turn. */
         private long turnBytes;
@@ -41,7 +43,7 @@ final class GroupQueues {
     private final long maxBytes;
     private final Map<String, GroupQueue> queues = new HashMap<>();
     /** The queues that are not empty; the first one has its turn. */
-    private final Queue<GroupQueue> turns = new ArrayDeque<>();
+    private final Queue<GroupQueue> turns = new LinkedList<>();
 
     private int messages;
     private volatile long bytes;
@@ -62,10 +64,15 @@ final class GroupQueues {
         if (!fits(queue, size)) {
             return false;
         }
-        if (queue.messages.isEmpty()) {
-            turns.add(queue);
-        }
         queue.messages.add(message);
+        if (queue.messages.size() == 1) {
+            try {
+                turns.add(queue);
+            } catch (OutOfMemoryError full) {
+                queue.messages.clear();
+                throw full;
+            }
+        }
         queue.bytes += size;
         messages++;
         bytes += size;
@@ -107,11 +114,11 @@ final class GroupQueues {
         messages--;
         bytes -= size;
         if (queue.messages.isEmpty() || queue.turnBytes >= TURN_BYTES) {
-            turns.remove();
-            queue.turnBytes = 0;
             if (!queue.messages.isEmpty()) {
                 turns.add(queue);
             }
+            turns.remove();
+            queue.turnBytes = 0;
         }
         return new Waiting(queue.group, message);
     }

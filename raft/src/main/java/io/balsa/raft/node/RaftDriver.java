@@ -1,7 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
-import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.Message;
@@ -15,12 +14,10 @@ import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.HardStateStorage;
-import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -62,12 +59,6 @@ final class RaftDriver implements Task {
     private static final int MAX_EVENTS_PER_TURN = 1024;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** How often a leader asks whether members have moved. */
-    private static final long ADDRESSES_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** The least time between clock entries, if the state machine does not remove a deadline that has passed. */
-    private static final long CLOCK_ENTRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
     private final NodeId self;
     private final RaftCore core;
     private final HardStateWriter hardStates;
@@ -85,6 +76,7 @@ final class RaftDriver implements Task {
 
     final Mailbox<PeerEvent> peers;
     private final DriverRequests clients;
+    private final LeaderEntries ownEntries;
 
     private final Signal wakeup;
 
@@ -102,7 +94,6 @@ final class RaftDriver implements Task {
     /** Waits for its term and vote to be saved; null if none does. The core gets no input meanwhile, as in any pause. */
     private Ready suspended;
 
-    private long clockEntryNanos;
     private long steppedPersisted;
     private long steppedApplied;
     /** Whether a whole snapshot was received that the core has neither installed nor rejected. */
@@ -115,7 +106,6 @@ final class RaftDriver implements Task {
     private Configuration met;
 
     private long progressNanos;
-    private long addressesNanos;
     private volatile Observed observed;
     private volatile List<MemberProgress> progress = List.of();
 
@@ -180,8 +170,7 @@ final class RaftDriver implements Task {
                 .orElse(null);
         this.observed = observe();
         this.clients = new DriverRequests(parts, backpressure, health, notLeader);
-        this.clockEntryNanos = clock.nanoTime() - CLOCK_ENTRY_NANOS;
-        this.addressesNanos = clock.nanoTime();
+        this.ownEntries = new LeaderEntries(parts);
     }
 
     /**
@@ -285,8 +274,7 @@ final class RaftDriver implements Task {
         if (!core.isInDoubt()) {
             work += clients.step(MAX_EVENTS_PER_TURN, this::tick);
         }
-        proposeClockEntryWhenDue();
-        correctAddressesWhenDue();
+        ownEntries.proposeDue(time.tickedNanos());
         // Before the applier gets committed entries, since they may have replaced durable ones.
         applier.persisted(core.persistedIndex());
         health.step();
@@ -345,13 +333,7 @@ final class RaftDriver implements Task {
         if (core.role() != Role.LEADER) {
             return time.restMillis(millis);
         }
-        // The applied index is read first, so the deadline belongs to it or to a later one.
-        boolean appliedAll = applier.lastApplied() == core.lastIndex();
-        long deadline = applier.nextDeadlineMillis();
-        if (appliedAll && deadline != StateMachine.NO_DEADLINE) {
-            millis = Math.min(millis, Math.max(1, deadline - core.clockMillis()));
-        }
-        return Math.max(1, millis);
+        return Math.max(1, Math.min(millis, ownEntries.millisUntilDue()));
     }
 
     /** Tells the core whether this server may take part. If not, it neither sends nor takes messages. */
@@ -466,35 +448,6 @@ final class RaftDriver implements Task {
             core.step(new Input.Receive(Backpressure.withoutEntries(append)));
         } else {
             core.step(new Input.Receive(message));
-        }
-    }
-
-    /**
-     * Proposes an entry that only carries the time, when a deadline of the state machine is due. Other entries that are under way carry the
-     * time too. Without this rule, an idle log without a quorum would grow.
-     */
-    private void proposeClockEntryWhenDue() {
-        if (core.role() != Role.LEADER
-                || applier.lastApplied() != core.lastIndex()
-                || core.clockMillis() < applier.nextDeadlineMillis()) {
-            return;
-        }
-        long now = clock.nanoTime();
-        if (now - clockEntryNanos >= CLOCK_ENTRY_NANOS) {
-            clockEntryNanos = now;
-            core.step(new Input.Propose(DriverRequests.NO_REQUEST, EntryType.CLOCK, new byte[0]));
-        }
-    }
-
-    /** Puts new addresses of members that have moved into the configuration, from which new members learn them. */
-    private void correctAddressesWhenDue() {
-        if (core.role() != Role.LEADER || time.tickedNanos() - addressesNanos < ADDRESSES_NANOS) {
-            return;
-        }
-        addressesNanos = time.tickedNanos();
-        Map<NodeId, String> moved = transport.movedMembers();
-        if (!moved.isEmpty()) {
-            core.step(new Input.MembersMoved(moved));
         }
     }
 

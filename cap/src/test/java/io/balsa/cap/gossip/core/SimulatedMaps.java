@@ -200,7 +200,7 @@ public final class SimulatedMaps {
                 });
             } else if (dice < 400) {
                 millis += random.nextInt(40);
-                replicas.values().forEach(replica -> replica.tick(millis));
+                history.tick(replicas.values(), millis);
             } else if (dice < 420) {
                 read(node);
             } else {
@@ -324,7 +324,7 @@ public final class SimulatedMaps {
             send();
             deliver(random.nextInt(20));
             millis += INTERVAL_MILLIS;
-            replicas.values().forEach(replica -> replica.tick(millis));
+            history.tick(replicas.values(), millis);
         }
     }
 
@@ -381,7 +381,7 @@ public final class SimulatedMaps {
     private void pass(int intervals) {
         for (int i = 0; i < intervals; i++) {
             millis += INTERVAL_MILLIS;
-            replicas.values().forEach(replica -> replica.tick(millis));
+            history.tick(replicas.values(), millis);
             int rounds = 0;
             do {
                 send();

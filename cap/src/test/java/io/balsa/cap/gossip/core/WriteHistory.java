@@ -45,6 +45,9 @@ final class WriteHistory {
     /** Writes that no node had when one ended. They may be gone with it. */
     private final Set<Integer> uncertain = new HashSet<>();
 
+    /** Removals whose tombstone expired on one node before another had seen it. */
+    private final Set<Integer> expired = new HashSet<>();
+
     private final boolean doTombstonesExpire;
     private int last;
     private int lastBeforeStart;
@@ -97,6 +100,27 @@ final class WriteHistory {
         Write write = new Write(id, key, isRemoval, node, starts.get(node), dot, time, seen, replaced);
         writes.computeIfAbsent(key, unused -> new ArrayList<>()).add(write);
         return write;
+    }
+
+    /** Advances the time of all nodes, and records the tombstones that expire. */
+    void tick(Collection<MapReplica> replicas, long millis) {
+        for (MapReplica replica : replicas) {
+            Map<String, Versions> before = new HashMap<>();
+            if (doTombstonesExpire) {
+                writes.keySet().forEach(key -> before.put(key, replica.versions(key)));
+            }
+            replica.tick(millis);
+            before.forEach((key, versions) -> {
+                if (versions != null
+                        && replica.versions(key) == null
+                        && replicas.stream().anyMatch(other -> !other.seen().containsAll(versions.history()))) {
+                    writes.get(key).stream()
+                            .filter(write ->
+                                    write.isRemoval() && versions.history().contains(write.dot()))
+                            .forEach(write -> expired.add(write.id()));
+                }
+            });
+        }
     }
 
     /** Whether the writer has not ended since. */
@@ -165,16 +189,17 @@ final class WriteHistory {
         Versions versions = replica.versions(write.key());
         boolean isRemoved = versions == null || versions.isRemoved();
         // A write is later than all that its node had seen.
-        boolean hasNoLaterRemoval = all.stream()
-                .noneMatch(other -> other.isRemoval()
+        List<Write> laterRemovals = all.stream()
+                .filter(other -> other.isRemoval()
                         && (other.time().compareTo(write.time()) >= 0 || mayBeRepeated(other))
-                        && !(isKnown(other) && write.seen().contains(other.dot())));
+                        && !(isKnown(other) && write.seen().contains(other.dot())))
+                .toList();
         if (isRemoved) {
-            return hasNoLaterRemoval;
+            return laterRemovals.isEmpty();
         }
         // An expired tombstone no longer hides an older value that its writer had not seen.
         return versions.present().get(0).time().compareTo(write.time()) < 0
-                && (hasNoLaterRemoval || !doTombstonesExpire);
+                && laterRemovals.stream().noneMatch(removal -> expired.contains(removal.id()));
     }
 
     /** Whether a write may count from a later time: its node repeats it if an earlier run of the node, with a later time, hides it. */

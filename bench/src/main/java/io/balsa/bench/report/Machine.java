@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -17,10 +19,11 @@ import org.slf4j.LoggerFactory;
 /** The machine of a run. Made when the run begins, for the load before it counts. */
 public final class Machine {
     private static final Logger LOG = LoggerFactory.getLogger(Machine.class);
+    private static final long LOAD_SAMPLE_NANOS = 500_000_000;
 
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final int cores = system.getAvailableProcessors();
-    private final double load = system.getSystemLoadAverage();
+    private final double load = coresUsedByOthers();
     private final String before = processorTime();
 
     /**
@@ -44,11 +47,20 @@ public final class Machine {
                 .strip();
     }
 
+    /** The load average would still show the build or the run before this one. */
+    private double coresUsedByOthers() {
+        String first = processorTime();
+        long ownNanos = system.getProcessCpuTime();
+        LockSupport.parkNanos(LOAD_SAMPLE_NANOS);
+        double own = (double) (system.getProcessCpuTime() - ownNanos) / LOAD_SAMPLE_NANOS;
+        return first.isEmpty() ? system.getSystemLoadAverage() : cores * busy(first, processorTime()) - own;
+    }
+
     static List<String> warnings(double load, int cores, double stolen) {
         List<String> warnings = new ArrayList<>();
         if (load > 0.3 * cores) {
             warnings.add("The machine was busy when the run began: a load of " + Estimate.number(load) + " on " + cores
-                    + " cores. If that was not only the build before it, don't quote these figures.");
+                    + " cores. Don't quote these figures.");
         }
         if (stolen > 0.03) {
             warnings.add("Other machines on the same host took " + percent(stolen)
@@ -72,6 +84,15 @@ public final class Machine {
      * @param after the same, later
      */
     static double stolen(String before, String after) {
+        return share(before, after, 8, 8);
+    }
+
+    /** Likewise, the share that the processes of this machine used. */
+    static double busy(String before, String after) {
+        return share(before, after, 1, 3);
+    }
+
+    private static double share(String before, String after, int firstState, int lastState) {
         // user, nice, system, idle, iowait, irq, softirq, steal; what follows is part of the first two.
         int states = 8;
         String[] first = before.split("\\s+", -1);
@@ -79,11 +100,11 @@ public final class Machine {
         if (first.length <= states) {
             return Double.NaN;
         }
-        double stolen = Long.parseLong(last[states]) - Long.parseLong(first[states]);
-        return stolen
-                / IntStream.rangeClosed(1, states)
-                        .mapToLong(state -> Long.parseLong(last[state]) - Long.parseLong(first[state]))
-                        .sum();
+        IntToLongFunction ticks = state -> Long.parseLong(last[state]) - Long.parseLong(first[state]);
+        return (double) IntStream.rangeClosed(firstState, lastState)
+                        .mapToLong(ticks)
+                        .sum()
+                / IntStream.rangeClosed(1, states).mapToLong(ticks).sum();
     }
 
     /** The first that begins like this; empty where the system has no such file. */

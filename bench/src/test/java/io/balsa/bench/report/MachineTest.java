@@ -24,6 +24,12 @@ class MachineTest {
     }
 
     @Test
+    void onlyUserAndSystemTimeCountAsLoad() {
+        assertThat(Machine.busy("cpu  0 0 0 0 0 0 0 0 0 0", "cpu  30 5 5 40 10 0 0 10 0 0"))
+                .isEqualTo(0.4);
+    }
+
+    @Test
     void warnsWhereFiguresSayLittle() {
         assertThat(Machine.warnings(0.1, 2, 0)).isEmpty();
         assertThat(Machine.warnings(-1, 2, Double.NaN)).isEmpty();

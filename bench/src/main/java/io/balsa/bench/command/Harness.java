@@ -197,11 +197,14 @@ final class Harness {
                 "Run",
                 String.format(
                         Locale.ROOT,
-                        "`%s` on %s. Forks per trial: %s. Warm-up under load: %s s. Iterations: %d of %s.",
+                        "`%s` on %s. Forks per trial: %s. Warm-up under load: %s s%s. Iterations: %d of %s.",
                         command,
                         LocalDate.now(ZoneId.systemDefault()),
                         valuesOf(options::roundsOf),
                         (options.warmUp == null ? "up to " : "") + valuesOf(options::warmUpOf),
+                        trials.stream().anyMatch(trial -> trial.isLoad() && trial.warmsUpTwice())
+                                ? ", and up to half as long again at a low or fixed load"
+                                : "",
                         Forks.iterations(options),
                         Forks.iterationTime(options)));
         boolean succeeded = true;

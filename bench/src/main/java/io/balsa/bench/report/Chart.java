@@ -19,9 +19,6 @@ final class Chart {
     private static final int LINE = 18;
     private static final Pattern TITLE_LINE = Pattern.compile("\\S.{0,51}(?= |$)|\\S+");
 
-    /** In such a row, all products that keep up have the same score. */
-    private static final Pattern FIXED_RATE = Pattern.compile("\\d per second|rate=[1-9]");
-
     private record Panel(List<Markup> parts, int height) {}
 
     private Chart() {}
@@ -59,9 +56,8 @@ final class Chart {
 
     private static Panel panel(Map.Entry<String, Map<String, Cell>> row) {
         Map<String, Cell> cells = row.getValue();
-        boolean isFixedRate = FIXED_RATE.matcher(row.getKey()).find();
-        Function<Cell, Estimate> shown =
-                isFixedRate ? cell -> Estimate.of(cell.rounds("p50").values()) : Cell::score;
+        boolean isFixedRate = FixedRate.of(row.getKey()).isPresent();
+        Function<Cell, Estimate> shown = cell -> FixedRate.compared(row.getKey(), cell);
         String unit = cells.values().stream()
                 .map(cell -> isFixedRate ? "median latency in µs" : cell.unit(Figures.SCORE))
                 .max(Comparator.naturalOrder())
@@ -96,7 +92,12 @@ final class Chart {
                     "path d='M" + LEFT + " " + (y - 4) + "h" + length + "' stroke-width='13' stroke='" + colour + "'"));
             parts.add(Markup.of("path d='M" + (LEFT + Math.max(0, length - error)) + " " + (y - 4) + "H" + end
                     + "' stroke='#1f2933'"));
-            parts.add(text(end + 5, y, Estimate.number(figure.value()) + Tables.marks(cell.getValue())));
+            parts.add(text(
+                    end + 5,
+                    y,
+                    Estimate.number(figure.value())
+                            + Tables.marks(cell.getValue())
+                            + FixedRate.mark(row.getKey(), cell.getValue())));
         }
         return new Panel(parts, y + LINE);
     }

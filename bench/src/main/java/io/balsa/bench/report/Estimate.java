@@ -13,6 +13,8 @@ import org.openjdk.jmh.util.ListStatistics;
  * @param error half the width of its 95 % confidence interval; NaN for a single sample
  */
 record Estimate(double value, double error) {
+    static final Estimate NONE = new Estimate(Double.NaN, Double.NaN);
+
     static Estimate of(Collection<Double> samples) {
         ListStatistics statistics = new ListStatistics();
         samples.forEach(statistics::addValue);

@@ -75,6 +75,13 @@ public final class Figures {
                     .orElse(Double.NaN);
         }
 
+        /** None if a fork had too few samples, since the mean would then cover only the fastest forks. */
+        Estimate percentile(String name) {
+            return rounds(name).size() < rounds(SCORE).size()
+                    ? Estimate.NONE
+                    : Estimate.of(rounds(name).values());
+        }
+
         String unit(String figure) {
             return units.getOrDefault(figure, "").replaceFirst("^us", "µs");
         }

@@ -17,7 +17,7 @@ public final class Tables {
     static final String MARKS =
             "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit.";
     static final String LEGEND =
-            "For rates, a ratio below 1 means that Balsa is slower. ± is a 95 % confidence interval over the forks; with one fork it covers only the iterations, and understates the error.\n"
+            "For rates, a ratio below 1 means that Balsa is slower. At a fixed arrival rate it compares p50, so below 1 Balsa is quicker. ± is a 95 % confidence interval over the forks; with one fork it covers only the iterations, and understates the error.\n"
                     + MARKS;
 
     private static final Map<String, String> TITLES = Map.of(
@@ -67,8 +67,8 @@ public final class Tables {
     public static String progress(Cell cell) {
         return score(cell)
                 + Stream.of("p50", "p99")
-                        .filter(name -> !millis(cell, name).isEmpty())
-                        .map(name -> ", " + name + " " + millis(cell, name) + " ms")
+                        .filter(name -> !millis(cell.percentile(name)).isEmpty())
+                        .map(name -> ", " + name + " " + millis(cell.percentile(name)) + " ms")
                         .collect(Collectors.joining());
     }
 
@@ -91,11 +91,11 @@ public final class Tables {
                 lines.add(List.of(
                         label,
                         title(entry.getKey()),
-                        score(cell),
-                        ratio(cells, entry.getKey()).text(),
-                        millis(cell, "p50"),
-                        millis(cell, "p99"),
-                        millis(cell, "p99.9"),
+                        score(cell) + FixedRate.mark(row, cell),
+                        ratio(row, cells, entry.getKey()).text(),
+                        millis(FixedRate.latency(row, cell, "p50")),
+                        millis(FixedRate.latency(row, cell, "p99")),
+                        millis(FixedRate.latency(row, cell, "p99.9")),
                         Estimate.number(cell.mean(WarmUp.START)),
                         Estimate.number(cell.mean(ProcessCosts.CPU))));
                 label = "";
@@ -110,10 +110,10 @@ public final class Tables {
         lines.add(List.of("per second", "Balsa", "Redis", "ZooKeeper", "Consul", "other"));
         figures.rows.forEach((row, cells) -> {
             List<String> line = new ArrayList<>(List.of(row));
-            SUMMARY_COLUMNS.forEach(column -> line.add(cells.containsKey(column) ? brief(cells, column) : ""));
+            SUMMARY_COLUMNS.forEach(column -> line.add(cells.containsKey(column) ? brief(row, cells, column) : ""));
             line.add(cells.keySet().stream()
                     .filter(column -> !SUMMARY_COLUMNS.contains(column))
-                    .map(column -> title(column) + ": " + brief(cells, column))
+                    .map(column -> title(column) + ": " + brief(row, cells, column))
                     .collect(Collectors.joining("; ")));
             lines.add(line);
         });
@@ -177,13 +177,13 @@ public final class Tables {
                 .toList();
     }
 
-    private static Estimate ratio(Map<String, Cell> cells, String column) {
+    private static Estimate ratio(String row, Map<String, Cell> cells, String column) {
         Cell balsa = column.equals(Figures.BALSA) ? new Cell() : cells.getOrDefault(Figures.BALSA, new Cell());
-        return balsa.score().dividedBy(cells.get(column).score());
+        return FixedRate.compared(row, balsa).dividedBy(FixedRate.compared(row, cells.get(column)));
     }
 
-    private static String brief(Map<String, Cell> cells, String column) {
-        String ratio = Estimate.number(ratio(cells, column).value(), 2);
+    private static String brief(String row, Map<String, Cell> cells, String column) {
+        String ratio = Estimate.number(ratio(row, cells, column).value(), 2);
         return Estimate.number(cells.get(column).mean(Figures.SCORE))
                 + marks(cells.get(column))
                 + (ratio.isEmpty() ? "" : " (" + ratio + "×)");
@@ -201,7 +201,7 @@ public final class Tables {
                 + (cell.rounds(Figures.MISSING).isEmpty() ? "" : " run scripts/install-test-servers");
     }
 
-    private static String millis(Cell cell, String percentile) {
-        return Estimate.number(cell.mean(percentile) / 1000);
+    private static String millis(Estimate micros) {
+        return Estimate.number(micros.value() / 1000);
     }
 }

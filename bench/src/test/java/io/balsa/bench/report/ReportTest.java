@@ -29,8 +29,10 @@ class ReportTest {
             figures.cell(ROW, "balsa").put(Figures.SCORE, round, 800 + 100 * round, "ops/s");
             figures.cell(ROW, "balsa").put(WarmUp.FLAT, round, round == 2 ? 0 : 1, "");
             figures.cell(ROW, "redis").put(Figures.SCORE, round, 2000, "ops/s");
+            figures.cell(ROW, "balsa").put("p50", round, 1500, "us");
         }
-        figures.cell(ROW, "balsa").put("p50", 1, 1500, "us");
+        // The other forks had too few samples.
+        figures.cell(ROW, "balsa").put("p99", 1, 9000, "us");
         figures.cell(ROW, "balsa").put("server 1: CPU", 1, 12, "us/op");
         figures.cell(ROW, "balsa").put("server 1: thread GC", 1, 3, "us/op");
         figures.cell(ROW, "redis").put(ProcessCosts.CLIENT_SHARE, 1, 60, "%");
@@ -108,6 +110,20 @@ class ReportTest {
                         .source())
                 .contains(">1,500†<", "median latency in µs, lower is better")
                 .doesNotContain("NaN");
+    }
+
+    @Test
+    void aFixedRateComparesTheLatenciesOfProductsThatKeepUp() {
+        Figures paced = new Figures();
+        List<String> columns = List.of("balsa", "redis", "consul");
+        for (String column : columns) {
+            Figures.Cell cell = paced.cell("lock, 100 per second", column);
+            cell.put(Figures.SCORE, 1, column.equals("consul") ? 80 : 100, "ops/s");
+            cell.put("p50", 1, 1000 + 1000 * columns.indexOf(column), "us");
+        }
+        assertThat(Tables.results(paced).markdown(false).lines())
+                .containsSequence(
+                        "|   | Redis | 100 ops/s | 0.5 | 2 |", "|   | Consul | 80 ops/s overloaded |   |   |");
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.balsa.bench.report;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.apache.commons.math3.distribution.TDistribution;
 import org.openjdk.jmh.util.ListStatistics;
 
@@ -27,6 +29,19 @@ record Estimate(double value, double error) {
     Estimate dividedBy(Estimate other) {
         double ratio = value / other.value;
         return new Estimate(ratio, ratio * Math.hypot(error / value, other.error / other.value));
+    }
+
+    /**
+     * The ratio of the means of two figures, by round. Both are measured in turn, so they share much of the machine's drift, and only
+     * what they do not share is an error of the ratio. This is the ratio estimator of sampling theory.
+     */
+    static Estimate pairedRatio(Map<Integer, Double> dividends, Map<Integer, Double> divisors) {
+        double divisor = of(divisors.values()).value;
+        double ratio = of(dividends.values()).value / divisor;
+        List<Double> residuals = dividends.keySet().stream()
+                .map(round -> dividends.get(round) - ratio * divisors.get(round))
+                .toList();
+        return new Estimate(ratio, of(residuals).error / divisor);
     }
 
     String text() {

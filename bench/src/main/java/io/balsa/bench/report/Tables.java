@@ -179,7 +179,13 @@ public final class Tables {
 
     private static Estimate ratio(String row, Map<String, Cell> cells, String column) {
         Cell balsa = column.equals(Figures.BALSA) ? new Cell() : cells.getOrDefault(Figures.BALSA, new Cell());
-        return FixedRate.compared(row, balsa).dividedBy(FixedRate.compared(row, cells.get(column)));
+        Cell other = cells.get(column);
+        Estimate unpaired = FixedRate.compared(row, balsa).dividedBy(FixedRate.compared(row, other));
+        String figure = FixedRate.of(row).isPresent() ? "p50" : Figures.SCORE;
+        Map<Integer, Double> ours = balsa.rounds(figure);
+        Map<Integer, Double> theirs = other.rounds(figure);
+        boolean isPaired = ours.size() > 1 && ours.keySet().equals(theirs.keySet());
+        return isPaired && Double.isFinite(unpaired.value()) ? Estimate.pairedRatio(ours, theirs) : unpaired;
     }
 
     private static String brief(String row, Map<String, Cell> cells, String column) {

@@ -55,6 +55,19 @@ class ReportTest {
     }
 
     @Test
+    void aDriftThatBothProductsShareIsNoErrorOfTheirRatio() {
+        for (int round = 1; round <= 3; round++) {
+            figures.cell(ROW, "redis").put(Figures.SCORE, round, 1600 + 200 * round, "ops/s");
+        }
+        assertThat(Tables.results(figures).markdown(false)).contains("| 2,000 ± 500 ops/s‡ | 0.5 ± 0 |");
+
+        figures.cell(ROW, "redis").clear(2);
+        assertThat(Tables.results(figures).markdown(false))
+                .as("without a pair for each round")
+                .contains("| 0.5 ± 0.65 |");
+    }
+
+    @Test
     void scriptsGetTheReleasedKeysAndUnits() throws IOException {
         Map.of(Figures.SCORE, 9, "p50", 1500, WarmUp.SECOND + 2, 4, "server 2: allocated", 7)
                 .forEach((name, value) ->

@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.heap.CoalescedTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Serves one client. This is where the requests of clients enter the server, each in a frame that {@link FrameDecoder} has cut out of the
@@ -61,7 +61,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     /** Responses on their way to the event loop, and whether it has a task to write them. */
     private final Queue<Answered> answers = new ConcurrentLinkedQueue<>();
 
-    private final AtomicBoolean writeScheduled = new AtomicBoolean();
+    private final CoalescedTask writing = new CoalescedTask(task -> onLoop(this.context, task), this::writeAnswers);
     private final AnswerWindow window;
     // Used on the event loop only.
     private final AdmittedRequests pending;
@@ -70,7 +70,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     private RaftService service;
 
     private ChannelHandlerContext context;
-    private Runnable writeAnswers;
     private ResponseWriter writer;
     /** The request that is arriving; null if there is none. */
     private IncomingFrame incoming;
@@ -116,7 +115,6 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
     @Override
     public void handlerAdded(ChannelHandlerContext newContext) {
         context = newContext;
-        writeAnswers = this::writeAnswers;
         writer = new ResponseWriter(
                 context, capacity.responses(), window, limits.maxUnsentBytes(), this::advanceWaiting);
         FrameDecoder frames = context.pipeline().get(FrameDecoder.class);
@@ -370,9 +368,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     private void enqueue(Answered answer) {
         answers.offer(answer);
-        if (!writeScheduled.get() && writeScheduled.compareAndSet(false, true)) {
-            onLoop(context, writeAnswers);
-        }
+        writing.schedule();
     }
 
     /**
@@ -420,7 +416,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Object> {
 
     private void writeAnswers() {
         // Before the queue is read, so that a response that is added from now on schedules this task again.
-        writeScheduled.set(false);
+        writing.rearm();
         queuedRejections = 0;
         FrameBatch batch = FrameBatch.ofThread();
         long requestBytes = 0;

@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.InvariantViolation;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.heap.CoalescedTask;
 import io.balsa.raft.logging.Log;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -12,7 +13,6 @@ import io.netty.util.internal.OutOfDirectMemoryError;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The messages of all groups that wait to be sent to one peer, in bounded queues. Without a connection they are dropped, since Raft
@@ -35,7 +35,7 @@ final class PeerOutbox {
     /** Parts of snapshots are not urgent, and must not delay heartbeats. */
     private final GroupQueues snapshots;
 
-    private final AtomicBoolean drainScheduled = new AtomicBoolean();
+    private final CoalescedTask draining = new CoalescedTask(this::execute, this::drainScheduled);
     /** Groups that know that the peer is unreachable. A group is removed when a message of it is sent. */
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
@@ -79,8 +79,8 @@ final class PeerOutbox {
         if (loop.inEventLoop()) {
             // At once: the caller may sync its log next, and the peers should work meanwhile.
             drainOrClose();
-        } else if (drainScheduled.compareAndSet(false, true)) {
-            execute(this::drainScheduled);
+        } else {
+            draining.schedule();
         }
     }
 
@@ -139,7 +139,7 @@ final class PeerOutbox {
     }
 
     private void drainScheduled() {
-        drainScheduled.set(false);
+        draining.rearm();
         drainOrClose();
     }
 

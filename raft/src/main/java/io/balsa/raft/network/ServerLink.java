@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.heap.CoalescedTask;
 import io.balsa.raft.network.PendingRequest.Copy;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -13,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -56,8 +56,7 @@ public final class ServerLink implements RaftService {
     /** Requests on their way to the loop, and whether it has a task to send them. */
     private final Queue<PendingRequest> submitted = new ConcurrentLinkedQueue<>();
 
-    private final AtomicBoolean isSendScheduled = new AtomicBoolean();
-    private final Runnable sendSubmitted = this::sendSubmitted;
+    private final CoalescedTask sending = new CoalescedTask(this::executeOrReject, this::sendSubmitted);
     private volatile boolean isClosed;
     /** Why a request can't be sent now. */
     private volatile String whyNotSent = CONNECTING;
@@ -134,10 +133,14 @@ public final class ServerLink implements RaftService {
             return CompletableFuture.completedFuture(notSent(CLOSED));
         }
         submitted.offer(sent);
-        if (!isSendScheduled.get() && isSendScheduled.compareAndSet(false, true) && !loop.execute(sendSubmitted)) {
+        sending.schedule();
+        return sent;
+    }
+
+    private void executeOrReject(Runnable task) {
+        if (!loop.execute(task)) {
             rejectSubmitted("the network threads have ended");
         }
-        return sent;
     }
 
     @Override
@@ -161,7 +164,7 @@ public final class ServerLink implements RaftService {
     }
 
     private void rejectSubmitted(String reason) {
-        isSendScheduled.set(false);
+        sending.rearm();
         for (PendingRequest request = submitted.poll(); request != null; request = submitted.poll()) {
             request.complete(notSent(reason));
         }
@@ -176,7 +179,7 @@ public final class ServerLink implements RaftService {
     /** Sends all submitted requests in as few writes as possible. */
     private void sendSubmitted() {
         // Before the queue is read, so that a request that is submitted from now on schedules this task again.
-        isSendScheduled.set(false);
+        sending.rearm();
         boolean hasUpkeep = false;
         for (PendingRequest request = submitted.poll(); request != null; request = submitted.poll()) {
             hasUpkeep |= request.isUpkeep();

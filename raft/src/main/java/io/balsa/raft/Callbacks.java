@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.heap.CoalescedTask;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -7,40 +9,53 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The default threads for listeners and for continuations of futures in an application. If such code waits for another
- * future, the pool starts a further thread. All threads are daemons, and idle ones end.
+ * future, the pool starts a further thread at once. It can't see other waits, so spare threads help while all of its own are busy.
+ * All threads are daemons, and idle ones end.
  *
  * <p>The answers to many commands arrive together, so a thread takes one after the other from a common queue. That costs less than a task of
  * the pool for each. Before a thread runs code that may block, it sees to it that another one comes for the rest of the queue.
  */
 final class Callbacks implements Executor {
-    private static final int LEAST_THREADS = 4;
+    static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private final ExecutorService pool;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    /** Whether the pool has a task that has not begun, and will look into the queue. */
-    private final AtomicBoolean isExpected = new AtomicBoolean();
+    private final int parallelism;
+    private final AtomicInteger working = new AtomicInteger();
+    private final CoalescedTask worker;
+    private final CoalescedTask spare;
 
-    /** @param pool is closed with this object */
+    /** In a packaged application, the system class loader does not have the application's classes. */
+    private final ClassLoader classes = Thread.currentThread().getContextClassLoader();
+
+    /** @param pool has no limit of threads; it is closed with this object */
     Callbacks(ExecutorService pool) {
-        this.pool = pool;
+        this(pool, Integer.MAX_VALUE, pool);
     }
 
     /** @param owner a part of the threads' names */
     Callbacks(String owner) {
-        // In a packaged application, the class loader of the system does not have the application's classes.
-        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        this(newPool(owner), THREADS, new ApplicationThreads("balsa-callbacks-" + owner + "-spare"));
+    }
+
+    private Callbacks(ExecutorService pool, int parallelism, Executor spares) {
+        this.pool = pool;
+        this.parallelism = parallelism;
+        this.worker = new CoalescedTask(pool, this::work);
+        this.spare = new CoalescedTask(spares, this::help);
+    }
+
+    private static ExecutorService newPool(String owner) {
         AtomicInteger number = new AtomicInteger();
-        pool = new ForkJoinPool(
-                Math.max(LEAST_THREADS, Runtime.getRuntime().availableProcessors()),
+        return new ForkJoinPool(
+                THREADS,
                 threads -> {
                     ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(threads);
                     thread.setName("balsa-callbacks-" + owner + "-" + number.getAndIncrement());
-                    thread.setContextClassLoader(classes);
                     return thread;
                 },
                 null,
@@ -57,24 +72,50 @@ final class Callbacks implements Executor {
     }
 
     private void expectThread() {
-        if (isExpected.get() || !isExpected.compareAndSet(false, true)) {
-            return;
-        }
         try {
-            pool.execute(this::work);
+            worker.schedule();
+            if (working.get() >= parallelism) {
+                expectSpare();
+            }
         } catch (RejectedExecutionException | OutOfMemoryError | InternalError unable) {
             // The pool has just ended, or the system has no thread to spare.
-            isExpected.set(false);
             for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
                 task.run();
             }
         }
     }
 
+    private void expectSpare() {
+        try {
+            spare.schedule();
+        } catch (OutOfMemoryError | InternalError noThread) {
+            // The pool takes the queue once one of its threads is free.
+        }
+    }
+
     private void work() {
-        // First, so that a task which this thread does not see any more gets another one.
-        isExpected.set(false);
-        for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
+        worker.rearm();
+        working.incrementAndGet();
+        try {
+            Thread.currentThread().setContextClassLoader(classes);
+            while (!queue.isEmpty()) {
+                runNext();
+            }
+        } finally {
+            working.decrementAndGet();
+        }
+    }
+
+    /** Runs only one task, since a spare thread counts as blocked if it stays here. */
+    private void help() {
+        spare.rearm();
+        Thread.currentThread().setContextClassLoader(classes);
+        runNext();
+    }
+
+    private void runNext() {
+        Runnable task = queue.poll();
+        if (task != null) {
             if (!queue.isEmpty()) {
                 expectThread();
             }

@@ -7,7 +7,6 @@ import io.balsa.testrules.TestTimeouts;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -26,16 +25,19 @@ class CallbacksTest {
 
     @Test
     void tasksThatWaitForEachOtherHaveAThreadEach() throws Exception {
-        Set<String> names = ConcurrentHashMap.newKeySet();
-        CyclicBarrier together = new CyclicBarrier(THREADS + 1);
-        for (int i = 0; i < THREADS; i++) {
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        int tasks = Callbacks.THREADS + 12;
+        // Unlike a barrier or a future, a latch does not notify the pool of its wait.
+        CountDownLatch together = new CountDownLatch(tasks);
+        for (int i = 0; i < tasks; i++) {
             callbacks.execute(() -> {
-                names.add(Thread.currentThread().getName());
+                threads.add(Thread.currentThread());
                 meet(together);
             });
         }
-        together.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
-        assertThat(names).hasSize(THREADS).allMatch(name -> name.startsWith("balsa-callbacks-n1-"));
+        assertThat(together.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS))
+                .isTrue();
+        assertThat(threads).hasSize(tasks).allMatch(thread -> thread.getName().startsWith("balsa-callbacks-n1-"));
     }
 
     @Test
@@ -54,9 +56,10 @@ class CallbacksTest {
         assertThatThrownBy(() -> callbacks.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
     }
 
-    private static void meet(CyclicBarrier barrier) {
+    private static void meet(CountDownLatch latch) {
+        latch.countDown();
         try {
-            barrier.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
+            latch.await(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
 import java.util.concurrent.CountDownLatch;
@@ -22,6 +23,7 @@ final class StateSlot implements TaskSlot {
     private final Executor pool;
     private final ScheduledExecutorService timer;
     private final Runnable turns = this::giveTurns;
+    private final Runnable wake = this::signal;
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.SIGNALLED);
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile Task task;
@@ -48,7 +50,13 @@ final class StateSlot implements TaskSlot {
     @Override
     public void signal() {
         if (stage.getAndSet(Stage.SIGNALLED) == Stage.IDLE) {
-            pool.execute(turns);
+            try {
+                pool.execute(turns);
+            } catch (OutOfMemoryError full) {
+                // No turn follows, so the next signal must try again.
+                stage.set(Stage.IDLE);
+                throw full;
+            }
         }
     }
 
@@ -105,7 +113,7 @@ final class StateSlot implements TaskSlot {
         long pendingNanos = alarm == null ? 0 : alarm.getDelay(TimeUnit.NANOSECONDS);
         if (nanos != Long.MAX_VALUE && (pendingNanos <= 0 || pendingNanos > nanos)) {
             cancelAlarm();
-            alarm = timer.schedule(this::signal, nanos, TimeUnit.NANOSECONDS);
+            alarm = timer.schedule(() -> FullHeap.retry(wake), nanos, TimeUnit.NANOSECONDS);
         }
     }
 

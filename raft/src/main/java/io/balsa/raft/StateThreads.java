@@ -1,6 +1,8 @@
 package io.balsa.raft;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -13,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  * an idle one needs none.
  */
 final class StateThreads implements AutoCloseable {
+    private static final FullHeap.Message CHECK_FAILED =
+            new FullHeap.Message(Log.of(StateThreads.class), "a check on {} failed, and runs again in a second");
     private static final long IDLE_SECONDS = 10;
 
     private final Callbacks pool;
@@ -26,13 +30,13 @@ final class StateThreads implements AutoCloseable {
     }
 
     StateThreads(NodeId id) {
-        ClassLoader classes = Thread.currentThread().getContextClassLoader();
         pool = new Callbacks(new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
-                    Thread thread = new StateThread(work, "balsa-state-" + id);
-                    thread.setContextClassLoader(classes);
-                    return thread;
-                }));
+                0,
+                Integer.MAX_VALUE,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                work -> new StateThread(work, "balsa-state-" + id)));
         timer = new ScheduledThreadPoolExecutor(
                 1, DaemonThreads.named("balsa-state-timer-" + id), new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
@@ -51,8 +55,18 @@ final class StateThreads implements AutoCloseable {
         long second = TimeUnit.SECONDS.toNanos(1);
         // All checks are due together, so that a thousand groups wake the thread once.
         long first = second - Math.floorMod(System.nanoTime(), second);
-        ScheduledFuture<?> checks = timer.scheduleWithFixedDelay(check, first, second, TimeUnit.NANOSECONDS);
+        ScheduledFuture<?> checks =
+                timer.scheduleWithFixedDelay(() -> runGuarded(check), first, second, TimeUnit.NANOSECONDS);
         return () -> checks.cancel(false);
+    }
+
+    /** The timer would silently cancel a check that throws. */
+    private static void runGuarded(Runnable check) {
+        try {
+            check.run();
+        } catch (RuntimeException | Error failure) {
+            CHECK_FAILED.log(Thread.currentThread().getName(), failure);
+        }
     }
 
     @Override

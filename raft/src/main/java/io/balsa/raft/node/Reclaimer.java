@@ -96,6 +96,16 @@ final class Reclaimer implements Task {
 
     @Override
     public int doWork() {
+        try {
+            return reclaim();
+        } catch (OutOfMemoryError | InternalError full) {
+            // Now the bound matters most, so measure again at the next check.
+            wasExceeded = true;
+            return 0;
+        }
+    }
+
+    private int reclaim() {
         long now = clock.nanoTime();
         releasing.removeIf(holder -> holder.released.isDone() || now - holder.askedNanos >= HUNG_NANOS);
         boolean isDue =

@@ -39,6 +39,20 @@ class ReclaimerTest {
     }
 
     @Test
+    void aReleaseThatMeetsAFullHeapIsRetried() {
+        Runnable unused = reclaimer.add("large", () -> 2_000, () -> {
+            asked.add("large");
+            throw new OutOfMemoryError("simulated");
+        });
+        reclaimer.doWork();
+
+        nowNanos += reclaimer.idleNanos();
+        reclaimer.doWork();
+
+        assertThat(asked).hasSize(2);
+    }
+
+    @Test
     void groupsThatHangOnlyDelayTheOthersAndAreNotAskedAgain() {
         IntStream.range(0, 25).forEach(i -> add("g" + i, 100));
         reclaimer.doWork();

@@ -336,10 +336,13 @@ final class BackendLease implements LockLease {
             releasing = result;
         }
         try {
+            if (again || isAbandoned) {
+                resumeRenewals();
+            }
             // Outside the monitor, because continuations of other leases may run here and synchronize on those.
             Futures.begin(() -> backend.release(holding())).whenComplete((released, failure) -> {
                 Futures.complete(result, released, failure);
-                stopTimer();
+                stopTimerUnlessReleasing();
             });
         } finally {
             if (!again) {
@@ -392,6 +395,20 @@ final class BackendLease implements LockLease {
 
     private synchronized void stopTimer() {
         cancelTimer.run();
+    }
+
+    /** The application may have retried a failed release already. */
+    private synchronized void stopTimerUnlessReleasing() {
+        if (!isReleasing()) {
+            stopTimer();
+        }
+    }
+
+    private synchronized void resumeRenewals() {
+        isAbandoned = false;
+        if (renewsUntilReleased()) {
+            watchOver();
+        }
     }
 
     private void onTimer() {

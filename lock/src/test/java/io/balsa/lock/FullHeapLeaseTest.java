@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.lock.backend.LockBackend;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A full heap leaves no lock that is renewed without a holder. */
@@ -30,6 +31,28 @@ class FullHeapLeaseTest {
         session.failsReleases(null);
         assertThat(lease.release()).isTrue();
         assertThat(locks.metrics().released()).isEqualTo(1);
+        locks.close();
+    }
+
+    @Test
+    void aRetriedReleaseRenewsTheLockWhileItWaits() {
+        LeasingLock locks = new LeasingLock(backend, LockOptions.renewing(), time);
+        LockLease lease = locks.acquire("orders", TTL);
+        session.failsReleases(full);
+        assertThatThrownBy(lease::release).isSameAs(full);
+        time.advanceMillis(5_000);
+
+        session.failsReleases(null);
+        CompletableFuture<Boolean> queued = new CompletableFuture<>();
+        session.releases.add(queued);
+        assertThat(lease.releaseAsync()).isNotDone();
+        time.advanceMillis(1_000);
+        assertThat(session.renewals).isNotEmpty();
+
+        queued.complete(true);
+        session.renewals.clear();
+        time.advanceMillis(20_000);
+        assertThat(session.renewals).isEmpty();
         locks.close();
     }
 

@@ -1,8 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.Entries;
-import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.ApplyCost;
@@ -10,7 +8,6 @@ import io.balsa.raft.health.Part;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
-import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
@@ -22,11 +19,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Owns the state machine: applies committed entries in order, answers their proposals, and gives {@link StateReads} its turns between them.
+ * Owns the state machine: passes committed entries to {@link AppliedState} in order, and gives {@link StateReads} its turns between them.
  *
  * <p>A read whose index is applied is served on the client's own thread while this task sleeps. A hand-over to another thread and back
  * costs many times as much as the read.
@@ -68,17 +64,12 @@ final class Applier implements Task {
     private static final long MAX_UNREPORTED_BYTES = 64 << 10;
 
     private static final byte[] EMPTY = new byte[0];
-    private static final AtomicLongFieldUpdater<Applier> LAST_APPLIED =
-            AtomicLongFieldUpdater.newUpdater(Applier.class, "lastApplied");
-    private static final AtomicLongFieldUpdater<Applier> NEXT_DEADLINE =
-            AtomicLongFieldUpdater.newUpdater(Applier.class, "nextDeadlineMillis");
 
     private final StateMachine stateMachine;
 
     /** The same object if it runs an application's code; otherwise null. */
     private final HostedMachine hosted;
 
-    private final boolean isOnDisk;
     private final boolean allowsConcurrentReads;
     private final SnapshotTaker snapshots;
     private final AppendedProposals proposals;
@@ -89,9 +80,9 @@ final class Applier implements Task {
     /** Guards the state machine and the fields below that are not thread-safe. */
     private final StateMachineGate gate = new StateMachineGate();
 
+    private final AppliedState state;
     private final StateReads reads;
     private final Activities activities;
-    private final ApplyCost cost = new ApplyCost();
 
     /** How many snapshots in the queue wait to be restored. */
     private final AtomicInteger restoring = new AtomicInteger();
@@ -103,11 +94,7 @@ final class Applier implements Task {
     /** How many reads wait for their index or their turn, or are parked. */
     private volatile int waitingReads;
 
-    private volatile boolean stopping;
     private volatile Runnable onApplied = () -> {};
-
-    /** The end of the durable log; only kept for a state on disk. */
-    private volatile long persistedIndex;
 
     /** The rest of a batch. */
     private List<LogEntry> unapplied = List.of();
@@ -120,12 +107,6 @@ final class Applier implements Task {
 
     /** Whether the driver waits for entries to be applied. */
     private volatile boolean isAwaitedByDriver;
-
-    private volatile long lastApplied;
-    /** When this server last applied an entry. */
-    private volatile long appliedNanos;
-
-    private volatile long nextDeadlineMillis;
 
     /**
      * @param appliedIndex the last entry whose effects are in the state machine
@@ -142,24 +123,20 @@ final class Applier implements Task {
             Signal driver) {
         this.stateMachine = stateMachine;
         this.hosted = stateMachine instanceof HostedMachine ofApplication ? ofApplication : null;
-        this.isOnDisk = hosted != null && hosted.isOnDisk();
         this.allowsConcurrentReads = hosted != null && hosted.allowsConcurrentReads();
-        this.lastApplied = appliedIndex;
         this.snapshots = snapshots;
         this.proposals = proposals;
         this.clock = clock;
         this.wakeup = wakeup;
         this.driver = driver;
-        this.appliedNanos = clock.nanoTime();
         this.activities = hosted == null ? new Activities() : hosted.activities();
         this.reads = new StateReads(stateMachine, clock, this::lastApplied, activities);
-        this.nextDeadlineMillis = stateMachine.nextDeadlineMillis();
-        tellMembers();
+        this.state = new AppliedState(stateMachine, appliedIndex, snapshots, proposals, reads, clock, activities);
     }
 
     /** Adds committed entries. By the driver only, in order. */
     void committed(List<LogEntry> entries) {
-        handedBytes = Entries.sizeOf(entries) + (lastApplied < handedIndex ? handedBytes : 0);
+        handedBytes = Entries.sizeOf(entries) + (state.lastApplied() < handedIndex ? handedBytes : 0);
         handedIndex = entries.get(entries.size() - 1).index();
         submit(new Committed(entries));
     }
@@ -171,18 +148,15 @@ final class Applier implements Task {
     void signalIfAwaited(long commitIndex, long knownIndex) {
         isAwaitedByDriver =
                 commitIndex > knownIndex && (commitIndex > handedIndex || handedBytes > MAX_UNREPORTED_BYTES);
-        if (isAwaitedByDriver && lastApplied > knownIndex) {
+        if (isAwaitedByDriver && state.lastApplied() > knownIndex) {
             driver.signal();
         }
     }
 
     /** Notes up to which index the log is durable. By the driver only. */
     void persisted(long index) {
-        if (isOnDisk && index != persistedIndex) {
-            persistedIndex = index;
-            if (handedIndex > lastApplied) {
-                wakeup.signal();
-            }
+        if (state.persisted(index) && handedIndex > state.lastApplied()) {
+            wakeup.signal();
         }
     }
 
@@ -224,8 +198,9 @@ final class Applier implements Task {
      * @param batch must not change any more
      */
     void serve(long atIndex, List<ReadRequest> batch) {
-        if (allowsConcurrentReads && atIndex <= lastApplied) {
-            Request.answerAll(batch, Collections.nCopies(batch.size(), new ClientResponse.Answer(lastApplied, EMPTY)));
+        if (allowsConcurrentReads && atIndex <= state.lastApplied()) {
+            Request.answerAll(
+                    batch, Collections.nCopies(batch.size(), new ClientResponse.Answer(state.lastApplied(), EMPTY)));
             return;
         }
         for (int from = 0; from < batch.size(); from += MAX_READS_AT_ONCE) {
@@ -244,12 +219,12 @@ final class Applier implements Task {
         if (hosted != null && !hosted.isQuick()) {
             return false;
         }
-        if (read.atIndex() > lastApplied || !gate.tryEnter()) {
+        if (read.atIndex() > state.lastApplied() || !gate.tryEnter()) {
             return false;
         }
         boolean isParked = false;
         try {
-            if (hasEnded || stopping) {
+            if (hasEnded || state.isStopping()) {
                 return false;
             }
             isParked = !reads.serveNow(read);
@@ -277,11 +252,11 @@ final class Applier implements Task {
 
     /** Ends the current turn after the entry that is being applied, since the node stops. From any thread. */
     void stop() {
-        stopping = true;
+        state.stop();
     }
 
     boolean isStopping() {
-        return stopping;
+        return state.isStopping();
     }
 
     /** Sets what runs after each turn that has changed the state. From any thread. */
@@ -291,12 +266,12 @@ final class Applier implements Task {
 
     /** The last applied entry. */
     long lastApplied() {
-        return lastApplied;
+        return state.lastApplied();
     }
 
     /** Up to which of the committed entries only the state is needed. A store also waits for the log. */
     long applicable(long commitIndex) {
-        return isOnDisk ? Math.min(commitIndex, persistedIndex) : commitIndex;
+        return state.applicable(commitIndex);
     }
 
     boolean allowsConcurrentReads() {
@@ -309,7 +284,7 @@ final class Applier implements Task {
 
     /** See {@link ApplyCost}. */
     int maxBacklog() {
-        return cost.maxBacklog();
+        return state.maxBacklog();
     }
 
     Activities activities() {
@@ -318,22 +293,22 @@ final class Applier implements Task {
 
     /** When the last batch of entries ended, or the current one began. */
     long appliedNanos() {
-        return appliedNanos;
+        return state.appliedNanos();
     }
 
     /** For how long no entry has been applied, and the replicated clock has stood still. */
     Duration idle() {
-        return Duration.ofNanos(clock.nanosSince(appliedNanos));
+        return Duration.ofNanos(clock.nanosSince(state.appliedNanos()));
     }
 
     /** As of {@link #lastApplied()} or later, see {@link StateMachine#nextDeadlineMillis()}. */
     long nextDeadlineMillis() {
-        return nextDeadlineMillis;
+        return state.nextDeadlineMillis();
     }
 
     @Override
     public int doWork() {
-        if (stopping || !gate.enterOrComeNext()) {
+        if (state.isStopping() || !gate.enterOrComeNext()) {
             return 0;
         }
         boolean hasFailed = true;
@@ -357,7 +332,7 @@ final class Applier implements Task {
             activities.run(Part.SNAPSHOT, true, () -> snapshots.cut(stateMachine, clock));
             work++;
         }
-        boolean hasEntries = !unapplied.isEmpty() && !waitsForLog();
+        boolean hasEntries = !unapplied.isEmpty() && !state.waitsForLog(unapplied.get(0));
         if (hasEntries && !snapshots.holdsEntries()) {
             applySome();
             applied = true;
@@ -377,7 +352,7 @@ final class Applier implements Task {
                 applySome();
                 applied = true;
             } else if (next instanceof Restore restore) {
-                restoreNow(restore.snapshot());
+                state.restore(restore.snapshot());
                 restoring.decrementAndGet();
                 applied = true;
             } else if (next instanceof Validate validate) {
@@ -401,8 +376,8 @@ final class Applier implements Task {
         reads.answerReplied();
         if (applied) {
             // This volatile write also keeps the read below behind the lazy write of lastApplied.
-            appliedNanos = clock.nanoTime();
-            if (isAwaitedByDriver || nextDeadlineMillis != StateMachine.NO_DEADLINE) {
+            state.endBatch();
+            if (isAwaitedByDriver || state.nextDeadlineMillis() != StateMachine.NO_DEADLINE) {
                 driver.signal();
             }
             onApplied.run();
@@ -412,7 +387,7 @@ final class Applier implements Task {
 
     /** A snapshot that has become due is cut at the beginning of the next turn, which {@link #mayTakeLong} announces. */
     private boolean mayGoOn() {
-        return unapplied.isEmpty() && !snapshots.isDue() && !stopping;
+        return unapplied.isEmpty() && !snapshots.isDue() && !state.isStopping();
     }
 
     @Override
@@ -422,8 +397,9 @@ final class Applier implements Task {
             return Long.MAX_VALUE;
         }
         try {
-            long idle =
-                    (unapplied.isEmpty() || waitsForLog()) && restoring.get() == 0 ? Long.MAX_VALUE : WRITER_POLL_NANOS;
+            long idle = (unapplied.isEmpty() || state.waitsForLog(unapplied.get(0))) && restoring.get() == 0
+                    ? Long.MAX_VALUE
+                    : WRITER_POLL_NANOS;
             return Math.min(idle, reads.idleNanos());
         } finally {
             gate.leave();
@@ -461,11 +437,6 @@ final class Applier implements Task {
         wakeup.signal();
     }
 
-    /** A store that got ahead of the log could not be told from a foreign one after a crash. */
-    private boolean waitsForLog() {
-        return isOnDisk && unapplied.get(0).index() > persistedIndex;
-    }
-
     /** Joins the committed entries that are next in the queue to the unapplied ones, so that a store which is behind gets larger batches. */
     private void gather() {
         List<LogEntry> gathered = null;
@@ -479,140 +450,16 @@ final class Applier implements Task {
         }
     }
 
-    /**
-     * Applies those entries that are durable, in one call.
-     *
-     * @return how many
-     */
-    private int applyBatch(List<LogEntry> entries) {
-        int count = (int) Math.min(entries.size(), persistedIndex - lastApplied);
-        if (count <= 0 || stopping) {
-            return 0;
-        }
-        List<LogEntry> batch = entries.subList(0, count);
-        Invariant.check(
-                batch.get(0).index() == lastApplied + 1,
-                "entry %d follows %d",
-                batch.get(0).index(),
-                lastApplied);
-        proposals.committed(lastApplied + count);
-        List<byte[]> results = hosted.applyAll(batch);
-        publish(lastApplied + count);
-        for (int i = 0; i < count; i++) {
-            LogEntry entry = batch.get(i);
-            proposals.applied(entry.term(), entry.index(), results.get(i) == null ? EMPTY : results.get(i));
-            snapshots.applied(entry);
-            tellProgress(entry);
-        }
-        proposals.tell();
-        reads.serveReached();
-        return count;
-    }
-
     private void applySome() {
-        if (isOnDisk) {
+        if (state.isOnDisk()) {
             gather();
         }
-        appliedNanos = clock.nanoTime();
-        List<LogEntry> some = unapplied.subList(0, Math.min(unapplied.size(), MAX_ENTRIES_PER_TURN));
-        long movedNanos = clock.movedNanos();
-        Activities.Call call = activities.begin(Part.APPLY, true);
-        int count;
-        try {
-            count = isOnDisk ? applyBatch(some) : applyUntilSnapshot(some);
-        } finally {
-            call.end();
-        }
-        if (hosted != null && count > 0 && clock.movedNanos() == movedNanos) {
-            cost.applied(count, clock.nanoTime() - appliedNanos);
-        }
+        int count = state.applySome(unapplied.subList(0, Math.min(unapplied.size(), MAX_ENTRIES_PER_TURN)));
         unapplied = count == unapplied.size() ? List.of() : unapplied.subList(count, unapplied.size());
-    }
-
-    /**
-     * Applies entries, until a snapshot is due or its writer must catch up.
-     *
-     * @return how many
-     */
-    private int applyUntilSnapshot(List<LogEntry> entries) {
-        proposals.committed(entries.get(entries.size() - 1).index());
-        try {
-            return applyEach(entries);
-        } finally {
-            proposals.tell();
-        }
-    }
-
-    private int applyEach(List<LogEntry> entries) {
-        int count = 0;
-        while (count < entries.size() && !stopping && !snapshots.isDue() && !snapshots.holdsEntries()) {
-            LogEntry entry = entries.get(count);
-            byte[] result = apply(entry);
-            publish(entry.index());
-            proposals.applied(entry.term(), entry.index(), result == null ? EMPTY : result);
-            reads.answerReplied();
-            reads.serveReached();
-            snapshots.applied(entry);
-            tellProgress(entry);
-            proposals.tellIfMany();
-            count++;
-        }
-        return count;
-    }
-
-    private void tellProgress(LogEntry applied) {
-        if (hosted == null) {
-            return;
-        }
-        if (applied.type() == EntryType.NO_OP) {
-            hosted.onTerm(applied.term(), applied.index());
-        } else if (applied.type() == EntryType.CONFIGURATION) {
-            tellMembers();
-        }
     }
 
     /** From any thread, before the first entry is committed. */
     void forgetInitialMembers() {
         snapshots.forgetInitialMembers();
-    }
-
-    private void tellMembers() {
-        if (hosted != null) {
-            hosted.onMembers(snapshots.configuration());
-        }
-    }
-
-    /** The state machine asks parked reads again after it was restored. */
-    private void restoreNow(ReceivedSnapshot snapshot) {
-        activities.run(Part.RESTORE, true, () -> snapshot.restore(stateMachine));
-        appliedNanos = clock.nanoTime();
-        publish(snapshot.metadata().index());
-        snapshots.restored(snapshot.metadata());
-        tellMembers();
-        snapshot.settled();
-        reads.answerReplied();
-        reads.serveReached();
-    }
-
-    /** Publishes the deadline first: a thread that sees the new index must not see the old deadline. */
-    private void publish(long appliedIndex) {
-        long deadline = stateMachine.nextDeadlineMillis();
-        if (deadline != nextDeadlineMillis) {
-            NEXT_DEADLINE.lazySet(this, deadline);
-        }
-        LAST_APPLIED.lazySet(this, appliedIndex);
-    }
-
-    private byte[] apply(LogEntry entry) {
-        if (entry.index() != lastApplied + 1) {
-            throw new IllegalStateException("entry " + entry.index() + " follows " + lastApplied);
-        }
-        try {
-            return stateMachine.apply(entry);
-        } catch (CommandFailedException failure) {
-            throw failure;
-        } catch (RuntimeException failure) {
-            throw new IllegalStateException("the state machine failed on entry " + entry + ": " + failure, failure);
-        }
     }
 }

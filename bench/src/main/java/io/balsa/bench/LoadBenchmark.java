@@ -112,7 +112,7 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
         } else {
             first.reportStart();
         }
-        Findings.current().put(WarmUp.FLAT, last.flat() ? 1 : 0, "");
+        Findings.current().put(WarmUp.FLAT, first.flat() && last.flat() ? 1 : 0, "");
         Findings.current().put("warm-up", first.rates().size(), "s");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.bench.replication.ReplicationGroup;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +18,7 @@ class ContinuationLoopTest {
     private final ExecutorService service = Executors.newSingleThreadExecutor();
     private final AtomicInteger underWay = new AtomicInteger();
     private final AtomicInteger most = new AtomicInteger();
+    private final CompletableFuture<Void> windowIsFull = new CompletableFuture<>();
     private final AtomicInteger started = new AtomicInteger();
 
     @AfterEach
@@ -25,9 +27,12 @@ class ContinuationLoopTest {
     }
 
     private void start(ReplicationGroup.Completion completion) {
-        started.incrementAndGet();
         most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+        if (started.incrementAndGet() == 4) {
+            windowIsFull.complete(null);
+        }
         service.execute(() -> {
+            windowIsFull.join();
             underWay.decrementAndGet();
             completion.done(null);
         });

@@ -27,7 +27,6 @@ public final class SharedLimit {
     /** The bytes of one group. */
     public final class Account {
         private final AtomicLong own = new AtomicLong();
-        private volatile boolean isClosed;
 
         private Account() {}
 
@@ -38,24 +37,6 @@ public final class SharedLimit {
             }
             long ofGroup = own.getAndAdd(bytes);
             long ofAll = total.getAndAdd(bytes);
-            if (isClosed) {
-                close();
-            }
-            return admits(ofGroup, ofAll);
-        }
-
-        /** Whether a charge would find capacity now. */
-        public boolean hasCapacity() {
-            return admits(own.get(), total.get());
-        }
-
-        /** Releases all bytes. Later charges and releases do not count. */
-        public void close() {
-            isClosed = true;
-            total.addAndGet(-own.getAndSet(0));
-        }
-
-        private boolean admits(long ofGroup, long ofAll) {
             return ofGroup < SMALL_BYTES ? ofAll < limitBytes : ofGroup < limitBytes / 4 * 3 - ofAll;
         }
 

@@ -23,10 +23,7 @@ final class Backpressure {
     /** Room in a follower's log for the keep-alives and no-ops that a leader with a full log still appends. */
     private static final long UPKEEP_BYTES = 16 << 20;
 
-    /** What each group may queue on a full host, so that bulk groups can't starve the elections and small commands of others. */
-    private static final long RESERVED_BYTES = 16 << 10;
-
-    static final Optional<ClientResponse> DISK_IS_BEHIND = Optional.of(new ClientResponse.Busy(
+    private static final Optional<ClientResponse> DISK_IS_BEHIND = Optional.of(new ClientResponse.Busy(
             "too many bytes wait for the leader's disk, which is too slow for them; check that disk"));
     private static final Optional<ClientResponse> SNAPSHOT_IS_BEHIND = Optional.of(
             new ClientResponse.Busy(
@@ -42,9 +39,6 @@ final class Backpressure {
 
     private long excessBytes;
 
-    /** Admitted on a full host since the last append. */
-    private long admittedBytes;
-
     /** @param isApplying whether committed entries wait for the state machine */
     Backpressure(LogWriter logWriter, Optional<SnapshotWriter> snapshotWriter, BooleanSupplier isApplying) {
         this.logWriter = logWriter;
@@ -55,17 +49,6 @@ final class Backpressure {
     /** Notes that the log grows. */
     void appended(Ready.Append append) {
         uncheckedBytes += Entries.sizeOf(append.entries()) + PADDING_BYTES;
-        admittedBytes = 0;
-    }
-
-    /** Admits entries of this size if the host has capacity, or else if they fit into the group's reserve. */
-    boolean hostAdmits(long bytes) {
-        if (!logWriter.isHostFull()) {
-            return true;
-        }
-        boolean fits = logWriter.queuedBytes() + admittedBytes + bytes <= RESERVED_BYTES;
-        admittedBytes += fits ? bytes : 0;
-        return fits;
     }
 
     /** The response to an ordinary command, if it must not be appended now. */
@@ -89,14 +72,11 @@ final class Backpressure {
     }
 
     /**
-     * Whether a message must be ignored, since its entries must wait for a snapshot or for other groups. A response would make the leader send them again at
-     * once, for as long as that takes. Without one, its heartbeats pace the retries.
+     * Whether a message must be ignored, since its entries must wait for a snapshot. A response would make the leader send them again at
+     * once, for as long as the snapshot takes. Without one, its heartbeats pace the retries.
      */
     boolean discards(Message message) {
-        return message instanceof Message.AppendEntries append
-                && hasEntries(append)
-                && (awaitsSnapshot(logWriter.maxQueuedBytes() + UPKEEP_BYTES)
-                        || (logWriter.isHostFull() && !hostAdmits(Entries.sizeOf(append.entries()))));
+        return hasEntries(message) && awaitsSnapshot(logWriter.maxQueuedBytes() + UPKEEP_BYTES);
     }
 
     /** Whether a message has entries that must wait for the disk. */
@@ -104,8 +84,9 @@ final class Backpressure {
         return hasEntries(append) && logWriter.isFull();
     }
 
-    private static boolean hasEntries(Message.AppendEntries append) {
-        return !append.entries().isEmpty();
+    private static boolean hasEntries(Message message) {
+        return message instanceof Message.AppendEntries append
+                && !append.entries().isEmpty();
     }
 
     /** The heartbeat in a message. To the leader it looks as if the entries had been lost on the network, and it sends them again. */

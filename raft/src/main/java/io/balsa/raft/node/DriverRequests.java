@@ -1,8 +1,6 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.CoreOptions;
-import io.balsa.raft.core.EntryType;
-import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
@@ -92,7 +90,7 @@ final class DriverRequests {
                 continue;
             }
             if (request instanceof Proposal proposal) {
-                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : rejection(proposal);
+                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : rejection();
                 if (rejection.isPresent()) {
                     proposal.answer(rejection.get());
                 } else {
@@ -114,16 +112,9 @@ final class DriverRequests {
     }
 
     /** Only a leader is busy. A client that heard this from a follower would keep retrying there. */
-    private Optional<ClientResponse> rejection(Proposal proposal) {
+    private Optional<ClientResponse> rejection() {
         if (core.role() != Role.LEADER) {
             return Optional.empty();
-        }
-        if (!backpressure.hostAdmits(proposal.bytes())) {
-            if (core.lastIndex() == core.persistedIndex()) {
-                // Only a write of its own shows a leader that its disk hangs, so that it steps down.
-                core.step(new Input.Propose(NO_REQUEST, EntryType.CLOCK, new byte[0]));
-            }
-            return Backpressure.DISK_IS_BEHIND;
         }
         long backlog = core.lastIndex() + proposals.waitingCommands() - applier.lastApplied();
         return backlog >= applier.maxBacklog() || health.waitsForFollower()

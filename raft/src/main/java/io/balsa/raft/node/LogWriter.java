@@ -4,7 +4,6 @@ import io.balsa.raft.core.Entries;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.LogReader;
 import io.balsa.raft.core.Ready;
-import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
@@ -42,7 +41,6 @@ final class LogWriter implements Task {
     private final IdleWork idleWork;
     private final Optional<GroupSync> groupSync;
     private final SyncWatch syncs;
-    private volatile SharedLimit.Account host = SharedLimit.NONE.newAccount();
     private volatile long persistedSequence;
     private volatile Throwable failure;
 
@@ -72,11 +70,6 @@ final class LogWriter implements Task {
         this.idleWork = new IdleWork(clock, log::hasIdleWork);
     }
 
-    /** Also charges the waiting entries to a limit of the host. Call this before the first append. */
-    void shareWith(SharedLimit limit) {
-        host = limit.newAccount();
-    }
-
     @Override
     public void onStart() {
         groupSync.ifPresent(sync -> sync.join(this));
@@ -84,15 +77,12 @@ final class LogWriter implements Task {
 
     @Override
     public void onClose() {
-        host.close();
         groupSync.ifPresent(sync -> sync.leave(this));
     }
 
     /** Adds an append. By the driver only, in the order of the sequence numbers. */
     void submit(Ready.Append append) {
-        long bytes = Entries.sizeOf(append.entries());
-        queuedBytes.addAndGet(bytes);
-        boolean unused = host.charge(bytes);
+        queuedBytes.addAndGet(Entries.sizeOf(append.entries()));
         submit(new Write(append));
     }
 
@@ -117,11 +107,6 @@ final class LogWriter implements Task {
      */
     boolean isFull() {
         return queuedBytes.get() >= maxQueuedBytes;
-    }
-
-    /** Whether this group has used up its share of what may wait for the disks of its host. */
-    boolean isHostFull() {
-        return !host.hasCapacity();
     }
 
     long maxQueuedBytes() {
@@ -151,7 +136,6 @@ final class LogWriter implements Task {
     /** Notes that all entries up to an append are durable. By the thread that synced. */
     void durable(long sequence, long bytes) {
         queuedBytes.addAndGet(-bytes);
-        host.release(bytes);
         persistedSequence = sequence;
         driver.signal();
     }

@@ -50,7 +50,6 @@ public final class RaftHost implements AutoCloseable {
     private final Clock clock;
     private final SharedTaskRunner runner;
     private final SharedLimit inboxes = new SharedLimit(Runtime.getRuntime().maxMemory() / 8);
-    private final SharedLimit unwritten = new SharedLimit(Runtime.getRuntime().maxMemory() / 8);
     private final Runnable flushAll;
     private final ProcessHold hold;
     private final SnapshotBudget snapshots;
@@ -139,7 +138,6 @@ public final class RaftHost implements AutoCloseable {
         }
         RaftNode node = described.build();
         node.machinery.driver.peers.shareWith(inboxes);
-        node.machinery.logWriter.shareWith(unwritten);
         try {
             node.start();
         } catch (RuntimeException | Error failure) {

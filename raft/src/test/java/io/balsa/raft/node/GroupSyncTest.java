@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Ready;
-import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.SharedTaskRunner;
@@ -184,27 +183,6 @@ class GroupSyncTest {
         nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
         sync.doWork();
         assertThatThrownBy(second::doWork).hasMessageContaining("the disk is gone");
-    }
-
-    @Test
-    void entriesCountForTheHostUntilTheyAreDurableOrTheirGroupStops() {
-        SharedLimit host = new SharedLimit(8);
-        first.shareWith(host);
-        second.shareWith(host);
-        append(first, firstLog, 1);
-        assertThat(second.isHostFull()).isTrue();
-        sync.doWork();
-        assertThat(second.isHostFull()).isFalse();
-
-        append(first, firstLog, 2);
-        first.onClose();
-        assertThat(second.isHostFull()).isFalse();
-
-        sync.doWork();
-        append(second, secondLog, 1);
-        assertThat(second.isHostFull())
-                .as("the late sync released nothing twice")
-                .isTrue();
     }
 
     /** The thread that syncs is woken once for all tasks of the other thread. */

@@ -13,7 +13,6 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.Vitals;
-import io.balsa.raft.heap.SharedLimit;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -430,62 +429,6 @@ class RaftDriverTest {
                 .isInstanceOfSatisfying(
                         Message.AppendEntriesAccepted.class,
                         accepted -> assertThat(accepted.matchIndex()).isEqualTo(10));
-    }
-
-    /** Returns the account of the other group that fills it. */
-    private SharedLimit.Account fillHost() {
-        SharedLimit host = new SharedLimit(1 << 20);
-        logWriter.shareWith(host);
-        SharedLimit.Account other = host.newAccount();
-        assertThat(other.charge(1 << 20)).isTrue();
-        return other;
-    }
-
-    @Test
-    void onAFullHostALeaderTakesOnlyItsReserve() {
-        lead();
-        fillHost();
-        CompletableFuture<ClientResponse> first = submit(new byte[10_000]);
-        CompletableFuture<ClientResponse> second = submit(new byte[10_000]);
-        driver.doWork();
-
-        assertThat(first).isNotDone();
-        assertBusy(second, "wait for the leader's disk");
-    }
-
-    @Test
-    void onAFullHostALeaderStillNoticesThatItsDiskHangs() {
-        lead();
-        fillHost();
-        CompletableFuture<ClientResponse> large = submit(new byte[20_000]);
-        for (int i = 0; i < 200 && driver.observed().role() == Role.LEADER; i++) {
-            driver.doWork();
-            answerAsFollower();
-            nowNanos += Math.min(driver.idleNanos(), TimeUnit.MILLISECONDS.toNanos(50));
-        }
-
-        assertBusy(large, "wait for the leader's disk");
-        assertThat(logWriter.queuedBytes()).as("one probe").isEqualTo(LogEntry.OVERHEAD_BYTES);
-        assertThat(driver.observed().role()).isNotEqualTo(Role.LEADER);
-    }
-
-    @Test
-    void onAFullHostAFollowerIgnoresOnlyLargeAppends() {
-        start(RaftOptions.DEFAULT, N1, N2, N3);
-        SharedLimit.Account other = fillHost();
-        driver.receive(append(1));
-        settle();
-        long term = driver.observed().term();
-        LogEntry entry = new LogEntry(2, term, EntryType.COMMAND, 0, new byte[20_000]);
-        Message large = new Message.AppendEntries(N2, N1, term, 1, term, List.of(entry), 0, 0, 0);
-        driver.receive(large);
-        settle();
-        assertThat(log.lastIndex()).isEqualTo(1);
-
-        other.close();
-        driver.receive(large);
-        settle();
-        assertThat(log.lastIndex()).isEqualTo(2);
     }
 
     private static void assertBusy(CompletableFuture<ClientResponse> refused, String limit) {

@@ -46,14 +46,27 @@ final class LoopThread extends TaskThread {
     private void execute() {
         try {
             loop.execute(turns);
-        } catch (RejectedExecutionException loopEnded) {
+        } catch (RejectedExecutionException | OutOfMemoryError failure) {
+            notSubmitted(failure);
+        }
+    }
+
+    /** After a full heap on another thread, the next timer or signal submits the turns again. On the loop none may follow, so the tasks fail. */
+    private void notSubmitted(Throwable failure) {
+        requested.set(false);
+        if (!(failure instanceof OutOfMemoryError full)) {
             endStoppedTasks();
+        } else if (isCurrent()) {
+            for (ThreadSlot slot : slots()) {
+                slot.tell(full);
+            }
+        } else {
+            throw full;
         }
     }
 
     /** The loop has ended before its tasks. The threads that wait for the end of a task must not wait for ever. */
     private void endStoppedTasks() {
-        requested.set(false);
         // While the loop is still in its last turns, it calls this method itself at the end of them.
         if (running) {
             return;
@@ -72,8 +85,8 @@ final class LoopThread extends TaskThread {
         }
         try {
             loop.beforeNextLook(look);
-        } catch (RejectedExecutionException loopEnded) {
-            endStoppedTasks();
+        } catch (RejectedExecutionException | OutOfMemoryError failure) {
+            notSubmitted(failure);
             return;
         }
         mustLook = true;
@@ -112,8 +125,8 @@ final class LoopThread extends TaskThread {
             loop.schedule(() -> onTimer(due), nanos);
             hasTimer = true;
             timerNanos = due;
-        } catch (RejectedExecutionException loopEnded) {
-            endStoppedTasks();
+        } catch (RejectedExecutionException | OutOfMemoryError failure) {
+            notSubmitted(failure);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.balsa.raft.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.testrules.TestTimeouts;
@@ -9,11 +11,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tasks on the loop of a network, or on threads of their own. */
 class LoopTaskRunnerTest extends TaskRunnerContract {
+    private final OutOfMemoryError full = new OutOfMemoryError("simulated");
+    private final AtomicBoolean failsToExecute = new AtomicBoolean();
+    private final AtomicBoolean failsOnTheLoop = new AtomicBoolean();
     private final ExecutorLoop loop = new ExecutorLoop();
     private final LoopTaskRunner runner = new LoopTaskRunner(loop, nanoTime::get);
 
@@ -48,11 +54,17 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
 
         @Override
         public void execute(Runnable task) {
+            if (failsToExecute.getAndSet(false)) {
+                throw full;
+            }
             executor.execute(task);
         }
 
         @Override
         public void beforeNextLook(Runnable task) {
+            if (failsOnTheLoop.getAndSet(false)) {
+                throw full;
+            }
             executor.execute(() -> {
                 looks.incrementAndGet();
                 task.run();
@@ -81,6 +93,22 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
     @Test
     void aLogBeginsOnTheLoop() throws InterruptedException {
         assertThat(start("task", TaskKind.LOG).work(1)).isEqualTo(home());
+    }
+
+    @Test
+    void turnsGoOnAfterAnotherThreadHasMetAFullHeapWhileItWokeTheLoop() throws InterruptedException {
+        failsToExecute.set(true);
+        assertThatThrownBy(runner.slot("other", TaskKind.DRIVER)::stop).isSameAs(full);
+
+        assertThat(start("driver", TaskKind.DRIVER).work(1)).isEqualTo(home());
+    }
+
+    @Test
+    void aFullHeapOnTheLoopIsReportedInsteadOfStrandingTheTasks() {
+        failsOnTheLoop.set(true);
+        start("driver", TaskKind.DRIVER);
+
+        await().untilAsserted(() -> assertThat(failures).containsExactly(full));
     }
 
     /** Answers must not wait for the sync of the next commands. */

@@ -16,6 +16,9 @@ final class RaftLog {
     /** So much of the log's end stays in memory even if no follower lacks it: a message that was lost is sent again. */
     private static final long SPARE_BYTES = 256 << 10;
 
+    /** But at most this part of the cache, which is small if many groups share the heap. */
+    private static final int SPARE_DIVISOR = 64;
+
     private final LogReader reader;
     private final long maxCachedBytes;
     private final ConfigurationHistory configurations;
@@ -418,7 +421,7 @@ final class RaftLog {
      * @param neededFrom the first entry that a follower may need soon
      */
     void release(long neededFrom) {
-        release(neededFrom, SPARE_BYTES);
+        release(neededFrom, Math.min(SPARE_BYTES, maxCachedBytes / SPARE_DIVISOR));
     }
 
     void trimCache() {

@@ -60,6 +60,22 @@ class RaftLogTest {
     }
 
     @Test
+    void aSmallCacheKeepsFewSpareEntries() {
+        CoreOptions ofMany = Records.with(options(), Map.of("maxCachedBytes", 1L << 20));
+        RaftLog small = new RaftLog(stored, Optional.empty(), ofMany);
+        for (int i = 1; i <= 100; i++) {
+            small.append(new LogEntry(i, 1, EntryType.COMMAND, 1, new byte[ENTRY_BYTES]));
+        }
+        small.persisted(small.takeAppend().orElseThrow().sequence());
+        small.commitTo(100);
+        small.takeCommitted();
+
+        small.release(Long.MAX_VALUE);
+
+        assertThat(small.cachedBytes()).isBetween(15L << 10, 16L << 10);
+    }
+
+    @Test
     void entriesThatNoFollowerNeedsLeaveMemory() {
         RaftLog large = new RaftLog(
                 stored, Optional.empty(), CoreCluster.usualOptions(1).get(0));

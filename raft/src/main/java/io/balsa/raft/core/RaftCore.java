@@ -18,6 +18,9 @@ public final class RaftCore {
     /** After a leader fails, the other servers have usually elected the next one within this many election timeouts. */
     private static final int MAX_TIMEOUTS_TO_ELECT = 2;
 
+    /** A client that has its response usually sends the next command within this time. */
+    static final long MIN_NOTICE_DELAY_MILLIS = 2;
+
     private final ServerState server;
     private final Election election;
     private final Follower follower;
@@ -137,6 +140,11 @@ public final class RaftCore {
     /** Evicts up to three quarters of the entries in memory, as far as they are durable and given out to be applied. */
     public void trimCache() {
         server.log.trimCache();
+    }
+
+    /** Sets how long a leader waits for new entries, which carry the commit index for free, before it sends a heartbeat only to announce a commit. */
+    public void delayCommitNotices(long millis) {
+        server.noticeDelayMillis = Math.max(MIN_NOTICE_DELAY_MILLIS, millis);
     }
 
     /** The leader's state of every other member, ordered by name. Empty in every other role. */

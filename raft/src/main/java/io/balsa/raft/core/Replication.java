@@ -25,12 +25,10 @@ final class Replication {
     private final SortedMap<NodeId, Progress> followers = new TreeMap<>();
 
     private final LeaderLease lease;
-    private final CommitNotice notice = new CommitNotice();
     private final long firstIndexOfTerm;
     private boolean hasRemovedServers;
     private long heartbeatSentMillis;
     private long roundBeganMillis;
-    private long appendedMillis;
     private long uncommittedBytes;
     private long round;
     /** The confirmation round that ends this leader's doubt; 0 if it has no doubt. See {@link #isInDoubt()}. */
@@ -99,7 +97,6 @@ final class Replication {
                 server.log.lastIndex() + 1, server.term(), type, clock.stampMillis(server.nowMillis), payload);
         server.log.append(entry);
         uncommittedBytes += entry.sizeInBytes();
-        appendedMillis = server.nowMillis;
     }
 
     /**
@@ -366,9 +363,6 @@ final class Replication {
             server.log.commitTo(index);
             followers.values().forEach(progress -> progress.committed(server.nowMillis));
             server.log.release(neededFrom());
-            if (index == server.log.lastIndex()) {
-                notice.measure(server.nowMillis - appendedMillis, server.nowMillis);
-            }
         }
     }
 
@@ -420,7 +414,8 @@ final class Replication {
         for (Progress progress : followers.values()) {
             next = Math.min(
                     next,
-                    progress.millisUntilCommitIsTold(server.log.lastIndex(), notice.delayMillis(), server.nowMillis));
+                    progress.millisUntilCommitIsTold(
+                            server.log.lastIndex(), server.noticeDelayMillis, server.nowMillis));
         }
         return next;
     }

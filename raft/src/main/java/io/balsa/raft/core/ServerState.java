@@ -20,6 +20,9 @@ final class ServerState {
      */
     long listeningMillis;
 
+    /** See {@link RaftCore#delayCommitNotices}. */
+    long noticeDelayMillis = RaftCore.MIN_NOTICE_DELAY_MILLIS;
+
     private long term;
     private Optional<NodeId> votedFor;
     private Role role = Role.FOLLOWER;

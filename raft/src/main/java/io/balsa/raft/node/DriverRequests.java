@@ -50,6 +50,7 @@ final class DriverRequests {
 
     private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
     private final MutableLong lastRequestId = new MutableLong(NO_REQUEST);
+    private final ProposalDelay delay = new ProposalDelay(GATHERING_NANOS);
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
 
@@ -65,13 +66,17 @@ final class DriverRequests {
         this.clock = parts.clock();
         this.backpressure = backpressure;
         this.notLeader = notLeader;
-        this.proposals =
-                new ProposalBatcher(core, parts.appendedProposals(), new ProposalDelay(GATHERING_NANOS), lastRequestId);
+        this.proposals = new ProposalBatcher(core, parts.appendedProposals(), delay, lastRequestId);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
     }
 
     void offer(Request request) {
         queue.offer(request);
+    }
+
+    /** See {@link ProposalDelay#extend}. */
+    void extendDelay(long nanos) {
+        delay.extend(nanos);
     }
 
     /**

@@ -153,6 +153,7 @@ final class NodeMachinery {
                         options,
                         limits.inboxBytes(),
                         slot,
+                        slot::queuedNanos,
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);

@@ -32,6 +32,7 @@ final class ProposalDelay {
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private final long maxNanos;
+    private long busyNanos;
     /** How many entries were in the log and not committed at the last look. */
     private long underWay;
     /** When the last of them went there. */
@@ -52,6 +53,11 @@ final class ProposalDelay {
     /** @param maxNanos the longest delay */
     ProposalDelay(long maxNanos) {
         this.maxNanos = maxNanos;
+    }
+
+    /** Sets how long a batch may wait for a commit because the host is busy with other groups. */
+    void extend(long nanos) {
+        busyNanos = nanos;
     }
 
     /** Notes that a first proposal waits. */
@@ -84,7 +90,7 @@ final class ProposalDelay {
         if (bytes >= MAX_GATHERED_BYTES) {
             return 0;
         }
-        long untilEnd = waitingSinceNanos + maxNanos - nowNanos;
+        long untilEnd = waitingSinceNanos + (underWay > 0 ? Math.max(maxNanos, busyNanos) : maxNanos) - nowNanos;
         if (underWay == 0) {
             if (waiting >= expected || nowNanos - restsUntilNanos < 0) {
                 return 0;

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -59,6 +60,9 @@ final class RaftDriver implements Task {
     private static final int MAX_EVENTS_PER_TURN = 1024;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** On a saturated host, the round trip of a command takes about this many times as long as a driver waits for its turn. */
+    private static final int WAITS_PER_ROUND_TRIP = 64;
+
     private final NodeId self;
     private final RaftCore core;
     private final HardStateWriter hardStates;
@@ -79,6 +83,8 @@ final class RaftDriver implements Task {
     private final LeaderEntries ownEntries;
 
     private final Signal wakeup;
+    private final LongSupplier queuedNanos;
+    private final long heartbeatNanos;
 
     private final AtomicLong droppedMessages = new AtomicLong();
     private final AtomicLong entryBytes = new AtomicLong();
@@ -131,6 +137,7 @@ final class RaftDriver implements Task {
 
     /**
      * @param wakeup signals this task
+     * @param queuedNanos see {@link io.balsa.raft.threads.TaskSlot#queuedNanos}
      * @param notLeader makes the answer to requests that need the leader
      * @param onRoleChange called on the driver's thread; must not block
      */
@@ -139,6 +146,7 @@ final class RaftDriver implements Task {
             RaftOptions options,
             long inboxBytes,
             Signal wakeup,
+            LongSupplier queuedNanos,
             Supplier<ClientResponse> notLeader,
             Consumer<Ready.RoleChange> onRoleChange) {
         this.self = parts.self();
@@ -159,6 +167,8 @@ final class RaftDriver implements Task {
         this.onRoleChange = onRoleChange;
         this.peers = new Mailbox<>(options.inboxCapacity(), inboxBytes, PeerEvent::bytes, wakeup);
         this.wakeup = wakeup;
+        this.queuedNanos = queuedNanos;
+        this.heartbeatNanos = options.heartbeatInterval().toNanos();
         this.time = new DriverTime(clock, options.electionTimeout().toMillis());
         this.promise =
                 new PromiseRecord(parts.hardStates(), options.electionTimeout().toMillis());
@@ -264,6 +274,7 @@ final class RaftDriver implements Task {
             return resume() ? 1 : 0;
         }
         watch.turn();
+        batchUnderLoad();
         int work = stepMembership();
         int ticks = tick();
         if (watch.isDeposed() && core.role() == Role.LEADER && !core.isInDoubt()) {
@@ -299,6 +310,18 @@ final class RaftDriver implements Task {
         // Among many groups, a turn that finds no work costs almost as much as any other: the CPU's caches have lost
         // the group.
         return work >= MAX_EVENTS_PER_TURN || core.hasReady() || watch.isDeposed() ? work : 0;
+    }
+
+    /**
+     * A message or a batch costs a host almost the same whatever its size. So while groups queue for this thread, a leader waits up to a round trip for
+     * entries that can share one. An idle host, a distant follower or a slow disk causes no such wait.
+     */
+    private void batchUnderLoad() {
+        if (core.role() == Role.LEADER) {
+            long nanos = Math.min(heartbeatNanos, WAITS_PER_ROUND_TRIP * queuedNanos.getAsLong());
+            core.delayCommitNotices(nanos / NANOS_PER_MILLI);
+            clients.extendDelay(nanos);
+        }
     }
 
     private boolean sleeps() {

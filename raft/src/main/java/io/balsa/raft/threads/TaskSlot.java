@@ -24,4 +24,9 @@ public interface TaskSlot extends Signal {
 
     /** Whether the caller runs in this task. */
     boolean isCurrent();
+
+    /** How long turns on this task's thread have recently waited for those of other nodes. Only the task itself may ask. */
+    default long queuedNanos() {
+        return 0;
+    }
 }

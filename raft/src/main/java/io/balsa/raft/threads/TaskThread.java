@@ -17,6 +17,8 @@ abstract class TaskThread {
     /** How long an action of {@link #afterTurns} waits at most for further drivers. */
     private static final long MAX_DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
+    private static final int AVERAGED_TURNS = 256;
+
     private final LongSupplier nanoTime;
 
     /** In the order of the kinds of tasks: what a driver sends must leave before its log syncs. */
@@ -29,6 +31,10 @@ abstract class TaskThread {
     // Used by this thread only.
     private ThreadSlot current;
     final TimerHeap timers = new TimerHeap();
+
+    /** The moving average of the time from the start of a pass to a driver's turn. */
+    long queuedNanos;
+
     private boolean othersGoFirst = true;
     private final Set<Runnable> delayed = new HashSet<>();
     private long delayedSinceNanos;
@@ -127,7 +133,8 @@ abstract class TaskThread {
     }
 
     private long giveDueTurns() {
-        long now = nanoTime();
+        long beganNanos = nanoTime();
+        long now = beganNanos;
         timers.fire(now);
         boolean anyTurn = false;
         boolean anyWaits = false;
@@ -148,6 +155,9 @@ abstract class TaskThread {
                 // Only now, so that a failure above loses no task.
                 queue.remove();
                 anyTurn = true;
+                if (slot.kind() == TaskKind.DRIVER) {
+                    queuedNanos += (now - beganNanos - queuedNanos) / AVERAGED_TURNS;
+                }
                 current = slot;
                 now = slot.turn(now);
                 current = null;

@@ -107,6 +107,11 @@ class ThreadSlot implements TaskSlot {
         return thread.isIn(this);
     }
 
+    @Override
+    public final long queuedNanos() {
+        return thread.queuedNanos;
+    }
+
     final TaskKind kind() {
         return kind;
     }

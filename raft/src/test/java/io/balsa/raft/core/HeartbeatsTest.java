@@ -2,7 +2,6 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,37 +53,23 @@ class HeartbeatsTest {
         assertThat(heartbeats()).isGreaterThanOrEqualTo(2);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "idle, 0, 1, 1, 2",
-        "distant, 8, 8, 9, 2",
-        "one slow sync, 1, 1, 9, 2",
-        "loaded, 1, 7, 9, 6",
-        "relieved, 9, 9, 1, 2"
-    })
-    void onlyLastingQueuesDelayTheNoticeOfACommit(String host, long first, long second, long third, long delayMillis) {
-        CommitNotice notice = new CommitNotice();
-        List.of(first, second, third).forEach(millis -> notice.measure(millis, 0));
-        assertThat(notice.delayMillis()).as(host).isEqualTo(delayMillis);
+    @ParameterizedTest(name = "asked for {0} ms")
+    @CsvSource({"0, 2", "7, 7"})
+    void aCommitIsAnnouncedAfterTheDelay(long askedMillis, long delayMillis) {
+        cluster.server("n1").core().delayCommitNotices(askedMillis);
+        assertCommitIsAnnouncedAfter(delayMillis);
     }
 
     @Test
-    void aLinkThatStaysSlowStopsDelayingNotices() {
-        CommitNotice notice = new CommitNotice();
-        notice.measure(1, 0);
-        notice.measure(30, 1_000);
-        notice.measure(30, 30_000);
-        assertThat(notice.delayMillis()).isEqualTo(2);
+    void noDelayHoldsBackTheNextHeartbeat() {
+        cluster.server("n1").core().delayCommitNotices(10 * OPTIONS.heartbeatMillis());
+        assertCommitIsAnnouncedAfter(OPTIONS.heartbeatMillis());
     }
 
-    @Test
-    void aDelayedNoticeIsStillSent() {
-        for (int i = 0; i < 2; i++) {
-            cluster.propose("n1", "a");
-            cluster.tick("n1", 4);
-            cluster.settle();
-        }
-        cluster.tick("n1", 3);
+    private void assertCommitIsAnnouncedAfter(long millis) {
+        cluster.propose("n1", "a");
+        cluster.settle();
+        cluster.tick("n1", millis - 1);
         assertThat(heartbeats()).isZero();
         cluster.tick("n1", 1);
         assertThat(heartbeats()).isEqualTo(2);

@@ -31,9 +31,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The driver, the log writer and the applier in turns on one thread, under a clock that only the test moves. */
 class RaftDriverTest {
@@ -63,6 +66,7 @@ class RaftDriverTest {
     private final TestHardState hardState = new TestHardState();
     private Executor hardStateThreads = Runnable::run;
     private RaftDriver driver;
+    private long queuedNanos;
     private LogWriter logWriter;
     private Applier applier;
     private SnapshotWriter snapshotWriter;
@@ -119,6 +123,7 @@ class RaftDriverTest {
                 options,
                 options.inboxBytes(),
                 wakeup,
+                () -> queuedNanos,
                 () -> new ClientResponse.NotLeader(Optional.empty()),
                 change -> {});
         driver.onStart();
@@ -219,6 +224,40 @@ class RaftDriverTest {
     private void hearFrom(long term, long round) {
         driver.receive(new Message.AppendEntries(N2, N1, term, 0, 0, List.of(), 0, 0, round));
         settle();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"idle host, 0, 1", "busy host, 250, 16", "overloaded host, 50000, 100"})
+    void aBatchWaitsForTheLastCommitAsLongAsTheHostIsBusy(String host, long queuedMicros, long waitMillis) {
+        lead();
+        queuedNanos = TimeUnit.MICROSECONDS.toNanos(queuedMicros);
+        CompletableFuture<ClientResponse> first = propose("add a");
+        long index = log.lastIndex();
+        CompletableFuture<ClientResponse> second = propose("add b");
+
+        live(waitMillis - 1);
+        assertThat(log.lastIndex()).as(host).isEqualTo(index);
+        live(1);
+        assertThat(log.lastIndex()).as(host).isEqualTo(index + 1);
+        acknowledgeAll();
+        assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void aBusyHostDelaysTheNoticeOfACommitButNotItsResult() {
+        lead();
+        queuedNanos = TimeUnit.MICROSECONDS.toNanos(250);
+        CompletableFuture<ClientResponse> result = propose("add a");
+        long index = log.lastIndex();
+        acknowledge();
+        assertThat(result).isCompleted();
+        Predicate<Message> isNotice =
+                message -> message instanceof Message.AppendEntries append && append.leaderCommit() == index;
+
+        live(15);
+        assertThat(sent).noneMatch(isNotice);
+        live(1);
+        assertThat(sent).anyMatch(isNotice);
     }
 
     @Test

@@ -29,6 +29,7 @@ class TaskThreadTest {
         final TaskSlot slot;
         long idleNanos = Long.MAX_VALUE;
         long sleptNanos;
+        long turnNanos;
 
         Sleeper(TaskKind kind) {
             slot = new ThreadSlot(kind, thread, Optional.empty());
@@ -40,6 +41,7 @@ class TaskThreadTest {
         @Override
         public int doWork() {
             turns.add(this);
+            now += turnNanos;
             sleptNanos = now;
             return 0;
         }
@@ -64,6 +66,27 @@ class TaskThreadTest {
         List.of(log, first, second, first).forEach(task -> task.slot.signal());
         assertThat(thread.giveTurns()).isEqualTo(Long.MAX_VALUE);
         assertThat(turns).containsExactly(first, second, log);
+    }
+
+    @Test
+    void onlyDriversThatWaitForEachOtherCountAsQueued() {
+        List<Sleeper> drivers = List.of(new Sleeper(TaskKind.DRIVER), new Sleeper(TaskKind.DRIVER));
+        Sleeper log = new Sleeper(TaskKind.LOG);
+        thread.giveTurns();
+        drivers.forEach(driver -> driver.turnNanos = 100_000);
+        log.turnNanos = 5_000_000;
+
+        assertThat(queuedNanosWith(List.of(drivers.get(0), log))).isZero();
+        assertThat(queuedNanosWith(drivers)).isBetween(49_000L, 51_000L);
+        assertThat(queuedNanosWith(drivers.subList(0, 1))).isLessThan(1_000);
+    }
+
+    private long queuedNanosWith(List<Sleeper> busy) {
+        for (int pass = 0; pass < 2_000; pass++) {
+            busy.forEach(task -> task.slot.signal());
+            thread.giveTurns();
+        }
+        return busy.get(0).slot.queuedNanos();
     }
 
     @Test

@@ -100,11 +100,15 @@ public record ReleasedServer(Path classes) {
 
     /** Runs a single-file Java program with the client library of this version, to its end. */
     public Cli.Result runSource(Path directory, Path source, String... arguments) {
-        List<String> program = List.of("-cp", classPath(), source.toString());
-        try (JarProcess process =
-                JarProcess.startProgram(directory, Map.of(), List.of(), program, List.of(arguments))) {
+        try (JarProcess process = startSource(directory, source, arguments)) {
             return process.awaitEnd();
         }
+    }
+
+    /** Like {@link #runSource}, without waiting. */
+    public JarProcess startSource(Path directory, Path source, String... arguments) {
+        List<String> program = List.of("-cp", classPath(), source.toString());
+        return JarProcess.startProgram(directory, Map.of(), List.of(), program, List.of(arguments));
     }
 
     private String classPath() {
@@ -185,7 +189,8 @@ public record ReleasedServer(Path classes) {
             List<File> first = Stream.of(
                             "server/src/main/java/io/balsa/server/Balsa.java",
                             "server/src/main/java/io/balsa/server/LogSetup.java",
-                            "raft/src/main/java/io/balsa/raft/RaftGroup.java")
+                            "raft/src/main/java/io/balsa/raft/RaftGroup.java",
+                            "raft/src/main/java/io/balsa/raft/RaftGroups.java")
                     .map(name -> work.resolve(name).toFile())
                     .filter(File::exists)
                     .toList();

@@ -7,7 +7,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
-import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
 final class GroupAssembly<M> {
@@ -77,8 +76,7 @@ final class GroupAssembly<M> {
             // Closing a store waits for its digest anyway.
             parts.keep("digest", verified::awaitEnd);
         }
-        this.machine =
-                new GroupMachine(name, description, replica, reads, port.states(), leaders, activities, verified);
+        this.machine = new GroupMachine(name, description, replica, reads, leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
     }
@@ -93,13 +91,14 @@ final class GroupAssembly<M> {
         return leaders.appliedMembers();
     }
 
-    /** Makes the group one of many: it sleeps while it is idle, and other threads save its votes. Call this before the node is built. */
-    void shareHost(HostHeartbeats.Replica heartbeats, Executor hardStateThreads) {
-        machine.shareHost(group, heartbeats, hardStateThreads);
+    /** For the only group of a process. */
+    Hosting hosting() {
+        return Hosting.alone(ofNode -> port.states().beside(ofNode, description.hasQuickState));
     }
 
-    RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options) {
+    RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options, Hosting hosting) {
         return node.options(options)
+                .hosting(hosting)
                 .executor(port.executor())
                 .clientAddress(port.address())
                 .stateMachine(machine)
@@ -127,9 +126,7 @@ final class GroupAssembly<M> {
                                     options.maxPendingReads())),
                     port.timer());
         }
-        LeaderPriorities.Member member =
-                parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
-        parts.keep("checks", port.states().eachSecond(member::claimIfPreferred));
+        parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
         peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
         SessionSupport support = new SessionSupport(replica.sessions(), node, peers.transports());
         Verifier verifier = parts.keep(

@@ -10,6 +10,7 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.tls.TlsOptions;
+import io.balsa.raft.workers.WorkerPool;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -221,7 +222,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     /** The application's executor. By default, threads that end with these parts. */
     Executor callbacks(OpenParts parts) {
         return executor.orElseGet(() -> {
-            Callbacks threads = new Callbacks(id.value());
+            WorkerPool threads = new WorkerPool(id.value());
             parts.keep("callbacks", threads::close);
             return threads;
         });

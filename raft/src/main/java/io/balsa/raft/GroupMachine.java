@@ -6,7 +6,6 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.hosted.Divergence;
-import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.LogStorage;
@@ -16,9 +15,6 @@ import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.storage.FormerLog;
-import io.balsa.raft.threads.TaskKind;
-import io.balsa.raft.threads.TaskRunner;
-import io.balsa.raft.threads.TaskSlot;
 import io.balsa.raft.verify.LocalReplica;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,11 +22,10 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** The application's state as its node sees it: on which threads it runs, and who is told of its progress and its failures. */
+/** The application's state as its node sees it: its sessions, and who is told of its progress and its failures. */
 final class GroupMachine implements HostedMachine, Divergence.Source {
     private static final byte[] EMPTY = new byte[0];
 
@@ -44,13 +39,9 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     /** Empty for a state in memory. */
     private final Optional<HostedMachine> disk;
 
-    private final StateThreads threads;
     private final Activities activities;
     private final LeaderListeners listeners;
     private final LocalReplica verified;
-    private Optional<HostHeartbeats.Replica> heartbeats = Optional.empty();
-    private Executor hardStateThreads = Runnable::run;
-    private String groupName = "";
 
     /** @param name the member in messages */
     GroupMachine(
@@ -58,7 +49,6 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             GroupDescription<?> description,
             Replica<?> replica,
             FunctionReads<?> reads,
-            StateThreads threads,
             LeaderListeners listeners,
             Activities activities,
             LocalReplica verified) {
@@ -69,56 +59,14 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
         this.sessions = replica.sessions();
         this.reads = reads;
         this.disk = replica.disk();
-        this.threads = threads;
         this.activities = activities;
         this.listeners = listeners;
         this.verified = verified;
     }
 
     @Override
-    public TaskRunner threads(TaskRunner ofNode) {
-        return new TaskRunner() {
-            @Override
-            public TaskSlot slot(String task) {
-                return ofNode.slot(task);
-            }
-
-            @Override
-            public TaskSlot slot(String task, TaskKind kind) {
-                if (kind == TaskKind.APPLY && !isQuick()) {
-                    return threads.newSlot();
-                }
-                // Writing a snapshot runs the application's code too.
-                return kind == TaskKind.BULK ? threads.newSlot() : ofNode.slot(task, kind);
-            }
-        };
-    }
-
-    @Override
     public Activities activities() {
         return activities;
-    }
-
-    @Override
-    public String groupName() {
-        return groupName;
-    }
-
-    /** Call this before the node is built. */
-    void shareHost(String group, HostHeartbeats.Replica ofHost, Executor forHardState) {
-        groupName = group;
-        hardStateThreads = forHardState;
-        heartbeats = Optional.of(ofHost);
-    }
-
-    @Override
-    public Optional<HostHeartbeats.Replica> heartbeats() {
-        return heartbeats;
-    }
-
-    @Override
-    public Executor hardStateThreads() {
-        return hardStateThreads;
     }
 
     @Override

@@ -6,11 +6,11 @@ import io.balsa.raft.sessions.SessionCommand;
 
 /** What the hosts of groups tell each other beside Raft's messages. */
 record GroupPeers(NettyGroupTransports transports, LeaderPriorities priorities, ApplicationVersions versions) {
-    static GroupPeers over(NettyGroupTransports transports, RaftOptions options, int applicationVersion) {
+    static GroupPeers over(
+            NettyGroupTransports transports, GroupPort port, RaftOptions options, int applicationVersion) {
         transports.setCommandFormat(SessionCommand.FORMAT);
-        return new GroupPeers(
-                transports,
-                LeaderPriorities.over(transports.memberMessages(), options),
-                ApplicationVersions.over(transports, applicationVersion));
+        LeaderPriorities priorities = LeaderPriorities.over(transports.memberMessages(), options);
+        port.eachSecond(priorities::claimPreferred);
+        return new GroupPeers(transports, priorities, ApplicationVersions.over(transports, applicationVersion));
     }
 }

@@ -7,6 +7,8 @@ import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.GroupLinks;
@@ -15,8 +17,10 @@ import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.workers.StateThreads;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -42,6 +46,9 @@ record GroupPort(
         Executor answers,
         Timer timer,
         StateThreads states) {
+    private static final FullHeap.Message CHECK_FAILED = new FullHeap.Message(
+            Log.of(GroupPort.class), "a check of the groups at {} failed, and runs again in a second");
+
     /**
      * @param beforeSync see {@link GroupDescription#answers}
      * @param parts closes everything that is opened here
@@ -63,6 +70,7 @@ record GroupPort(
                 heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(OptionalInt.empty()));
         ApplicationThreads reads = new ApplicationThreads("balsa-reads-" + description.id, ConcurrentReads.THREADS);
         parts.keep("read threads", reads::close);
+        Timer timer = new ThreadTimer("balsa-timer-" + description.id);
         return new GroupPort(
                 identity.clientAddress(),
                 new GroupClients(identity, limits, capacity),
@@ -75,7 +83,19 @@ record GroupPort(
                 reads,
                 callbacks,
                 description.answers(threads, beforeSync, callbacks),
-                parts.keep("timer", new ThreadTimer("balsa-timer-" + description.id)),
-                parts.keep("state threads", new StateThreads(description.id)));
+                parts.keep("timer", timer),
+                parts.keep("state threads", new StateThreads(description.id, timer)));
+    }
+
+    /** Runs a quick check once a second, until the port is closed. */
+    void eachSecond(Runnable check) {
+        timer.schedule(TimeUnit.SECONDS.toNanos(1), () -> {
+            try {
+                check.run();
+            } catch (RuntimeException | Error failure) {
+                CHECK_FAILED.log(address, failure);
+            }
+            eachSecond(check);
+        });
     }
 }

@@ -24,6 +24,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.network.NettyRaftService;
@@ -147,7 +148,7 @@ final class GroupsHost implements AutoCloseable {
         transports.serve(port.clients());
         port.links().shareWith(transports);
         transports.hostReplicas(members.keySet());
-        peers = GroupPeers.over(transports, options, description.applicationVersion);
+        peers = GroupPeers.over(transports, port, options, description.applicationVersion);
         balance = new LeaderBalance(transports.memberMessages(), peers.priorities());
         transports.setMemberCommands(new HostMemberCommands());
         // Must come before any change of the data: if this process was started twice by mistake, the second one fails
@@ -211,7 +212,7 @@ final class GroupsHost implements AutoCloseable {
         }
         if (balancesLeaders) {
             balance.begin();
-            parts.keep("leader balance", port.states().eachSecond(balance::round));
+            port.eachSecond(balance::round);
         }
     }
 
@@ -412,15 +413,15 @@ final class GroupsHost implements AutoCloseable {
         if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
             checkNotAlone(group);
         }
-        assembly.shareHost(heartbeats.replica(wireName), hardStateThreads);
+        Hosting hosting = assembly.hosting().shared(group, heartbeats.replica(wireName), hardStateThreads);
         bootstraps.prepare(wireName, entry, storage);
-        RaftNode node = host.start(
-                wireName, id, builder -> assembly.describe(describeMembers(builder, group, entry, storage), options)
-                        .memberCommands(new HostMemberCommands())
-                        .peerDirectory(transports)
-                        .log(storage.log())
-                        .hardState(storage.hardState())
-                        .snapshots(storage.snapshots()));
+        RaftNode node = host.start(wireName, id, builder -> assembly.describe(
+                        describeMembers(builder, group, entry, storage), options, hosting)
+                .memberCommands(new HostMemberCommands())
+                .peerDirectory(transports)
+                .log(storage.log())
+                .hardState(storage.hardState())
+                .snapshots(storage.snapshots()));
         // The node closes its storage itself. It leaves the storage open if one of its threads is still writing.
         own.release(storage::owns);
         own.keep("node", () -> host.stop(wireName));

@@ -60,6 +60,11 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         return member;
     }
 
+    /** Called once a second. */
+    void claimPreferred() {
+        groups.values().forEach(Member::claimIfPreferred);
+    }
+
     /** The groups that this host leads. */
     List<Member> leaders() {
         return groups.values().stream()
@@ -142,7 +147,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         }
 
         /** Claims the leadership from a leader of lower priority, if the state has applied what was committed at the last call. */
-        void claimIfPreferred() {
+        private void claimIfPreferred() {
             if (priority < options.electionPriority()) {
                 // The followers know only the host's priority.
                 successors().forEach(voter -> send(voter.id(), priority, group));

@@ -29,6 +29,7 @@ import io.balsa.raft.port.Transport;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.ImportedStore;
+import io.balsa.raft.workers.StateThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -542,10 +543,11 @@ public final class RaftGroup<M> implements AutoCloseable {
             NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
             port.clients().serveOnly(ONLY_GROUP);
             connections.serve(port.clients());
-            GroupPeers peers = GroupPeers.over(connections, options, applicationVersion);
+            GroupPeers peers = GroupPeers.over(connections, port, options, applicationVersion);
             RaftNode node = parts.start(
                     replica.kindIn(settings.dataDirectory()),
-                    builder -> assembly.describe(builder.transport(transport.apply(connections)), options));
+                    builder -> assembly.describe(
+                            builder.transport(transport.apply(connections)), options, assembly.hosting()));
             return assembly.begin(node, options, peers, parts::close);
         }
     }

@@ -123,6 +123,10 @@ class ArchitectureTest {
             ours(ROOT + ".catalog", CORE, PORT, NODE, CLIENT, ROOT + ".catalog");
 
     @ArchTest
+    static final ArchRule WORKERS_KNOW_NO_NODE =
+            ours(ROOT + ".workers", CORE, THREADS, CLIENT, HEAP, ROOT + ".workers");
+
+    @ArchTest
     static final ArchRule SESSIONS_KNOW_ONLY_CORE = ours(SESSIONS, CORE, SESSIONS);
 
     /** They only call what has the same name in {@code port}, {@code storage} or {@code network}. */

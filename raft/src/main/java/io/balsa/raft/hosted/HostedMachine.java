@@ -7,36 +7,13 @@ import io.balsa.raft.health.Activities;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
-import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** A state machine that runs an application's code, which may be slow, block or throw. */
 public interface HostedMachine extends StateMachine {
-    /** The threads of the node's tasks, given those that it would have otherwise. */
-    default TaskRunner threads(TaskRunner ofNode) {
-        return ofNode;
-    }
-
     /** The application's calls in progress, to which the node adds its own. Called once. */
     default Activities activities() {
         return new Activities();
-    }
-
-    /** The name of the group in the log output; empty for a group that has its process for itself. */
-    default String groupName() {
-        return "";
-    }
-
-    /** Lets the node sleep while its group is idle. Empty for a group that has its process for itself. */
-    default Optional<HostHeartbeats.Replica> heartbeats() {
-        return Optional.empty();
-    }
-
-    /** Saves the node's term and vote. By default the driver does, which suits a node that shares no thread with others. */
-    default Executor hardStateThreads() {
-        return Runnable::run;
     }
 
     /** Whether a read may run on the thread that submits it, which may be that of the network. */
@@ -57,7 +34,7 @@ public interface HostedMachine extends StateMachine {
         return false;
     }
 
-    /** Called once, before everything but {@link #threads}. Returns the snapshot storage that the node uses and closes. */
+    /** Called once, before everything else. Returns the snapshot storage that the node uses and closes. */
     default SnapshotStorage open(LogStorage log, SnapshotStorage snapshots) {
         return snapshots;
     }

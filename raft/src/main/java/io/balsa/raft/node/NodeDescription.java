@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** What an application says of a node before it is made: the values of {@link RaftNode.Builder}, where each is explained. */
 final class NodeDescription implements Cloneable {
@@ -45,6 +47,7 @@ final class NodeDescription implements Cloneable {
     // The executor of CompletableFuture's own async methods.
     Executor executor = new CompletableFuture<Void>().defaultExecutor();
     TaskRunner taskRunner = TaskRunner.ownThreads();
+    Hosting hosting = Hosting.alone(UnaryOperator.identity());
     boolean daemon;
     Optional<SnapshotBudget> snapshotBudget = Optional.empty();
     Optional<Runnable> becomeNewDisk = Optional.empty();

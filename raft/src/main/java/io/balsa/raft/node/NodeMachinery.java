@@ -67,7 +67,7 @@ final class NodeMachinery {
         if (hosted != null) {
             node.snapshots = node.snapshots.map(storage -> hosted.open(node.log, storage));
         }
-        runner = hosted == null ? node.taskRunner : hosted.threads(node.taskRunner);
+        runner = node.hosting.threads().apply(node.taskRunner);
         restored = Recovery.recover(node.snapshots, node.log, node.stateMachine);
         if (hosted != null) {
             restored.ifPresent(hosted::restored);
@@ -132,7 +132,7 @@ final class NodeMachinery {
                 node.id,
                 newCore(),
                 node.hardStates,
-                hosted == null ? Runnable::run : hosted.hardStateThreads(),
+                node.hosting.hardStateThreads(),
                 node.transport,
                 logWriter,
                 applier,
@@ -143,7 +143,7 @@ final class NodeMachinery {
                 node.clock,
                 lease,
                 membership,
-                hosted == null ? Optional.empty() : hosted.heartbeats(),
+                node.hosting.heartbeats(),
                 vitals,
                 watch);
         driver = tasks.add(
@@ -157,7 +157,7 @@ final class NodeMachinery {
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
-        health = new NodeHealth(parts, driver, admission, hosted == null ? "" : hosted.groupName());
+        health = new NodeHealth(parts, driver, admission, node.hosting.groupName());
         MissingMembers missing =
                 new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
         readiness = new Readiness(
@@ -169,7 +169,7 @@ final class NodeMachinery {
                 () -> vitals.lagProblem().isPresent(),
                 admission::confirm);
         membership.observe(driver.observed().configuration(), false);
-        rivals = new Rivals(node, hosted == null ? "" : hosted.groupName(), driver::observed, membership);
+        rivals = new Rivals(node, node.hosting.groupName(), driver::observed, membership);
         if (rivals.prepare()) {
             tasks.add(slot("rivals", TaskKind.DRIVER), slot -> rivals);
         }

@@ -5,6 +5,7 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -597,6 +598,16 @@ public final class RaftNode implements RaftService, AutoCloseable {
         /** Remembers the members for the case that this node loses its data; without it, the list of the caller must name them all. */
         public Builder knownMembers(KnownMembers value) {
             description.knownMembers = Objects.requireNonNull(value, "knownMembers");
+            return this;
+        }
+
+        /**
+         * For Balsa's own hosts.
+         *
+         * @hidden
+         */
+        public Builder hosting(Hosting value) {
+            description.hosting = Objects.requireNonNull(value, "hosting");
             return this;
         }
 

@@ -6,6 +6,7 @@ import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.workers.StateSlot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -7,6 +7,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.hosted.HostHeartbeats;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
@@ -92,7 +93,9 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     /** @param voters empty for a member that joins */
     void begin(List<NodeId> voters) {
         MemoryLogStorage log = new MemoryLogStorage();
+        Hosting alone = Hosting.alone(UnaryOperator.identity());
         node = RaftNode.builder(id)
+                .hosting(group.product == Product.HOST ? alone.shared("", startHeartbeats(), Runnable::run) : alone)
                 .initialConfiguration(voters.isEmpty() ? Configuration.EMPTY : Configuration.of(voters))
                 .log((LogStorage) Proxy.newProxyInstance(
                         getClass().getClassLoader(), new Class<?>[] {LogStorage.class}, (proxy, method, arguments) -> {
@@ -124,7 +127,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
         node.start();
     }
 
-    HostHeartbeats.Replica startHeartbeats() {
+    private HostHeartbeats.Replica startHeartbeats() {
         HostHeartbeats heartbeats = new HostHeartbeats(this, clock, UnaryOperator.identity());
         heartbeats.start(slot("heartbeats"));
         group.members.stream().filter(other -> other != this).forEach(other -> heartbeats.connected(other.id));

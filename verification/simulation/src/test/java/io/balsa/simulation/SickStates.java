@@ -4,7 +4,6 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Divergence;
-import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.LogStorage;
@@ -14,7 +13,6 @@ import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.raft.storage.Syncer;
-import io.balsa.simulation.SickGroup.Product;
 import io.balsa.simulation.SickMember.Site;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,11 +108,6 @@ final class SickStates {
     private static final class InMemory extends Counter implements HostedMachine {
         InMemory(SickMember member) {
             super(member);
-        }
-
-        @Override
-        public Optional<HostHeartbeats.Replica> heartbeats() {
-            return member.group.product == Product.HOST ? Optional.of(member.startHeartbeats()) : Optional.empty();
         }
     }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.memory.MemoryHardStateStorage;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.node.RaftNode;
@@ -334,7 +335,9 @@ public final class SimulatedIdleGroups {
 
         void begin() {
             Host host = process.host;
+            Hosting alone = Hosting.alone(UnaryOperator.identity());
             node = RaftNode.builder(host.id)
+                    .hosting(host.sleeps ? alone.shared("", process.heartbeats.replica(group), Runnable::run) : alone)
                     .voters(hosts.keySet())
                     .log(host.logs.computeIfAbsent(group, any -> new MemoryLogStorage()))
                     .hardState(host.votes.computeIfAbsent(group, any -> new MemoryHardStateStorage()))
@@ -362,11 +365,6 @@ public final class SimulatedIdleGroups {
 
         boolean follows(Replica other) {
             return leader.equals(Optional.of(other.node.id()));
-        }
-
-        @Override
-        public Optional<HostHeartbeats.Replica> heartbeats() {
-            return process.host.sleeps ? Optional.of(process.heartbeats.replica(group)) : Optional.empty();
         }
 
         @Override

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.workers;
 
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.heap.CoalescedTask;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>The answers to many commands arrive together, so a thread takes one after the other from a common queue. That costs less than a task of
  * the pool for each. Before a thread runs code that may block, it sees to it that another one comes for the rest of the queue.
  */
-final class Callbacks implements Executor {
+public final class WorkerPool implements Executor {
     static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
     private final ExecutorService pool;
@@ -33,16 +33,16 @@ final class Callbacks implements Executor {
     private final ClassLoader classes = Thread.currentThread().getContextClassLoader();
 
     /** @param pool has no limit of threads; it is closed with this object */
-    Callbacks(ExecutorService pool) {
+    WorkerPool(ExecutorService pool) {
         this(pool, Integer.MAX_VALUE, pool);
     }
 
     /** @param owner a part of the threads' names */
-    Callbacks(String owner) {
+    public WorkerPool(String owner) {
         this(newPool(owner), THREADS, new ApplicationThreads("balsa-callbacks-" + owner + "-spare"));
     }
 
-    private Callbacks(ExecutorService pool, int parallelism, Executor spares) {
+    private WorkerPool(ExecutorService pool, int parallelism, Executor spares) {
         this.pool = pool;
         this.parallelism = parallelism;
         this.worker = new CoalescedTask(pool, this::work);
@@ -124,7 +124,7 @@ final class Callbacks implements Executor {
     }
 
     /** Takes no more tasks. The threads end after those that it has. */
-    void close() {
+    public void close() {
         pool.shutdown();
     }
 }

@@ -1,18 +1,16 @@
-package io.balsa.raft;
+package io.balsa.raft.workers;
 
-import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.client.Timer;
 import io.balsa.raft.threads.Task;
 import io.balsa.raft.threads.TaskSlot;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Runs a task on any thread of a pool, and holds that thread only while the task has work. */
-final class StateSlot implements TaskSlot {
+public final class StateSlot implements TaskSlot {
     private enum Stage {
         IDLE,
         RUNNING,
@@ -21,7 +19,7 @@ final class StateSlot implements TaskSlot {
     }
 
     private final Executor pool;
-    private final ScheduledExecutorService timer;
+    private final Timer timer;
     private final Runnable turns = this::giveTurns;
     private final Runnable wake = this::signal;
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.SIGNALLED);
@@ -33,9 +31,11 @@ final class StateSlot implements TaskSlot {
     // Used by one thread at a time.
     private Consumer<Throwable> onFailure;
     private boolean hasBegun;
-    private ScheduledFuture<?> alarm;
+    private Runnable cancelAlarm = () -> {};
+    private long alarmNanos;
+    private boolean hadAlarm;
 
-    StateSlot(Executor pool, ScheduledExecutorService timer) {
+    public StateSlot(Executor pool, Timer timer) {
         this.pool = pool;
         this.timer = timer;
     }
@@ -110,23 +110,23 @@ final class StateSlot implements TaskSlot {
     }
 
     private void wakeIn(long nanos) {
-        long pendingNanos = alarm == null ? 0 : alarm.getDelay(TimeUnit.NANOSECONDS);
-        if (nanos != Long.MAX_VALUE && (pendingNanos <= 0 || pendingNanos > nanos)) {
-            cancelAlarm();
-            alarm = timer.schedule(() -> FullHeap.retry(wake), nanos, TimeUnit.NANOSECONDS);
+        if (nanos == Long.MAX_VALUE) {
+            return;
         }
-    }
-
-    private void cancelAlarm() {
-        if (alarm != null) {
-            alarm.cancel(false);
+        long now = timer.nanoTime();
+        long pendingNanos = hadAlarm ? alarmNanos - now : 0;
+        if (pendingNanos <= 0 || pendingNanos > nanos) {
+            cancelAlarm.run();
+            cancelAlarm = timer.schedule(nanos, wake);
+            alarmNanos = now + nanos;
+            hadAlarm = true;
         }
     }
 
     private void end() {
         stage.set(Stage.SIGNALLED);
         try {
-            cancelAlarm();
+            cancelAlarm.run();
             task.onClose();
         } catch (Throwable failure) {
             tell(failure);

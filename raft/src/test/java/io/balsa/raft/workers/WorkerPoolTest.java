@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.workers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,10 +13,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class CallbacksTest {
+class WorkerPoolTest {
     private static final int THREADS = 3;
 
-    private final Callbacks callbacks = new Callbacks("n1");
+    private final WorkerPool callbacks = new WorkerPool("n1");
 
     @AfterEach
     void close() {
@@ -26,7 +26,7 @@ class CallbacksTest {
     @Test
     void tasksThatWaitForEachOtherHaveAThreadEach() throws Exception {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        int tasks = Callbacks.THREADS + 12;
+        int tasks = WorkerPool.THREADS + 12;
         // Unlike a barrier or a future, a latch does not notify the pool of its wait.
         CountDownLatch together = new CountDownLatch(tasks);
         for (int i = 0; i < tasks; i++) {

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.workers;
 
 import io.balsa.races.Exclusion;
 import io.balsa.races.RaceTest;

@@ -606,6 +606,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
          *
          * @hidden
          */
+        // Javadoc allows the tag on methods.
+        @SuppressWarnings("InvalidBlockTag")
         public Builder hosting(Hosting value) {
             description.hosting = Objects.requireNonNull(value, "hosting");
             return this;

@@ -51,17 +51,15 @@ final class LoopThread extends TaskThread {
         }
     }
 
-    /** After a full heap on another thread, the next timer or signal submits the turns again. On the loop none may follow, so the tasks fail. */
+    /** After a full heap no later signal or timer is certain to wake the loop, so its tasks fail, and their node halts. */
     private void notSubmitted(Throwable failure) {
         requested.set(false);
-        if (!(failure instanceof OutOfMemoryError full)) {
-            endStoppedTasks();
-        } else if (isCurrent()) {
+        if (failure instanceof OutOfMemoryError) {
             for (ThreadSlot slot : slots()) {
-                slot.tell(full);
+                slot.tell(failure);
             }
         } else {
-            throw full;
+            endStoppedTasks();
         }
     }
 

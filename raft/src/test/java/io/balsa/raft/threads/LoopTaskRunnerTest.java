@@ -1,7 +1,6 @@
 package io.balsa.raft.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.port.TaskLoop;
@@ -96,11 +95,11 @@ class LoopTaskRunnerTest extends TaskRunnerContract {
     }
 
     @Test
-    void turnsGoOnAfterAnotherThreadHasMetAFullHeapWhileItWokeTheLoop() throws InterruptedException {
+    void aSignalThatMeetsAFullHeapIsReportedInsteadOfStrandingTheTasks() {
         failsToExecute.set(true);
-        assertThatThrownBy(runner.slot("other", TaskKind.DRIVER)::stop).isSameAs(full);
+        start("driver", TaskKind.DRIVER);
 
-        assertThat(start("driver", TaskKind.DRIVER).work(1)).isEqualTo(home());
+        assertThat(failures).containsExactly(full);
     }
 
     @Test

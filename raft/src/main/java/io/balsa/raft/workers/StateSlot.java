@@ -31,9 +31,10 @@ public final class StateSlot implements TaskSlot {
     // Used by one thread at a time.
     private Consumer<Throwable> onFailure;
     private boolean hasBegun;
-    private Runnable cancelAlarm = () -> {};
+    /** Null before the first alarm. */
+    private Runnable cancelAlarm;
+
     private long alarmNanos;
-    private boolean hadAlarm;
 
     public StateSlot(Executor pool, Timer timer) {
         this.pool = pool;
@@ -114,19 +115,24 @@ public final class StateSlot implements TaskSlot {
             return;
         }
         long now = timer.nanoTime();
-        long pendingNanos = hadAlarm ? alarmNanos - now : 0;
+        long pendingNanos = cancelAlarm == null ? 0 : alarmNanos - now;
         if (pendingNanos <= 0 || pendingNanos > nanos) {
-            cancelAlarm.run();
+            cancelAlarm();
             cancelAlarm = timer.schedule(nanos, wake);
             alarmNanos = now + nanos;
-            hadAlarm = true;
+        }
+    }
+
+    private void cancelAlarm() {
+        if (cancelAlarm != null) {
+            cancelAlarm.run();
         }
     }
 
     private void end() {
         stage.set(Stage.SIGNALLED);
         try {
-            cancelAlarm.run();
+            cancelAlarm();
             task.onClose();
         } catch (Throwable failure) {
             tell(failure);

@@ -43,10 +43,9 @@ public final class StateThreads implements AutoCloseable {
                     public void execute(Runnable work) {
                         try {
                             super.execute(work);
-                        } catch (OutOfMemoryError noThread) {
+                        } catch (OutOfMemoryError | InternalError noThread) {
                             // The caller may be the driver of many groups, so it must not run the state itself.
-                            FullHeap.outlast(noThread);
-                            timer.schedule(RETRY_NANOS, () -> execute(work));
+                            FullHeap.retry(() -> timer.schedule(RETRY_NANOS, () -> execute(work)));
                         }
                     }
                 });

@@ -16,7 +16,7 @@ final class RaftLog {
     /** So much of the log's end stays in memory even if no follower lacks it: a message that was lost is sent again. */
     private static final long SPARE_BYTES = 256 << 10;
 
-    /** But at most this part of the cache, which is small if many groups share the heap. */
+    /** Limits the spare entries to a part of the cache, which is small if many groups share the heap. */
     private static final int SPARE_DIVISOR = 64;
 
     private final LogReader reader;

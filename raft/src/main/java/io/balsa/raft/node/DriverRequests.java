@@ -74,9 +74,9 @@ final class DriverRequests {
         queue.offer(request);
     }
 
-    /** See {@link ProposalDelay#extend}. */
-    void extendDelay(long nanos) {
-        delay.extend(nanos);
+    /** See {@link ProposalDelay#setBusyNanos}. */
+    void setBusyNanos(long nanos) {
+        delay.setBusyNanos(nanos);
     }
 
     /**

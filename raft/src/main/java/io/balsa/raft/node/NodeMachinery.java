@@ -153,7 +153,7 @@ final class NodeMachinery {
                         options,
                         limits.inboxBytes(),
                         slot,
-                        slot::queuedNanos,
+                        slot::queuedDrivers,
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);

@@ -50,13 +50,13 @@ final class ProposalDelay {
     private int failures;
     private long restsUntilNanos = LONG_AGO;
 
-    /** @param maxNanos the longest delay */
+    /** @param maxNanos the longest delay, unless the host is busy */
     ProposalDelay(long maxNanos) {
         this.maxNanos = maxNanos;
     }
 
     /** Sets how long a batch may wait for a commit because the host is busy with other groups. */
-    void extend(long nanos) {
+    void setBusyNanos(long nanos) {
         busyNanos = nanos;
     }
 

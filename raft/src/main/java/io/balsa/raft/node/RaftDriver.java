@@ -60,9 +60,6 @@ final class RaftDriver implements Task {
     private static final int MAX_EVENTS_PER_TURN = 1024;
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** On a saturated host, the round trip of a command takes about this many times as long as a driver waits for its turn. */
-    private static final int WAITS_PER_ROUND_TRIP = 64;
-
     private final NodeId self;
     private final RaftCore core;
     private final HardStateWriter hardStates;
@@ -83,8 +80,8 @@ final class RaftDriver implements Task {
     private final LeaderEntries ownEntries;
 
     private final Signal wakeup;
-    private final LongSupplier queuedNanos;
-    private final long heartbeatNanos;
+    private final LongSupplier queuedDrivers;
+    private final long heartbeatMillis;
 
     private final AtomicLong droppedMessages = new AtomicLong();
     private final AtomicLong entryBytes = new AtomicLong();
@@ -137,7 +134,7 @@ final class RaftDriver implements Task {
 
     /**
      * @param wakeup signals this task
-     * @param queuedNanos see {@link io.balsa.raft.threads.TaskSlot#queuedNanos}
+     * @param queuedDrivers see {@link io.balsa.raft.threads.TaskSlot#queuedDrivers}
      * @param notLeader makes the answer to requests that need the leader
      * @param onRoleChange called on the driver's thread; must not block
      */
@@ -146,7 +143,7 @@ final class RaftDriver implements Task {
             RaftOptions options,
             long inboxBytes,
             Signal wakeup,
-            LongSupplier queuedNanos,
+            LongSupplier queuedDrivers,
             Supplier<ClientResponse> notLeader,
             Consumer<Ready.RoleChange> onRoleChange) {
         this.self = parts.self();
@@ -167,8 +164,8 @@ final class RaftDriver implements Task {
         this.onRoleChange = onRoleChange;
         this.peers = new Mailbox<>(options.inboxCapacity(), inboxBytes, PeerEvent::bytes, wakeup);
         this.wakeup = wakeup;
-        this.queuedNanos = queuedNanos;
-        this.heartbeatNanos = options.heartbeatInterval().toNanos();
+        this.queuedDrivers = queuedDrivers;
+        this.heartbeatMillis = options.heartbeatInterval().toMillis();
         this.time = new DriverTime(clock, options.electionTimeout().toMillis());
         this.promise =
                 new PromiseRecord(parts.hardStates(), options.electionTimeout().toMillis());
@@ -313,14 +310,14 @@ final class RaftDriver implements Task {
     }
 
     /**
-     * A message or a batch costs a host almost the same whatever its size. So while groups queue for this thread, a leader waits up to a round trip for
-     * entries that can share one. An idle host, a distant follower or a slow disk causes no such wait.
+     * A message or a batch costs a host almost the same whatever its size. So a leader waits for entries that can share one, a millisecond per driver
+     * that queues for this thread. On a saturated host that is about the time until its client's next command; elsewhere none queues.
      */
     private void batchUnderLoad() {
         if (core.role() == Role.LEADER) {
-            long nanos = Math.min(heartbeatNanos, WAITS_PER_ROUND_TRIP * queuedNanos.getAsLong());
-            core.delayCommitNotices(nanos / NANOS_PER_MILLI);
-            clients.extendDelay(nanos);
+            long millis = Math.min(heartbeatMillis, queuedDrivers.getAsLong());
+            core.delayCommitNotices(millis);
+            clients.setBusyNanos(millis * NANOS_PER_MILLI);
         }
     }
 

@@ -8,7 +8,7 @@ public interface TaskSlot extends Signal {
      * Starts the task: {@code onStart}, then a turn whenever it was signalled, did something in the last turn, or its idle time is
      * over. Call this once. If the system can't start the thread, this throws its error, and the task has ended.
      *
-     * @param onFailure called with the exception or error that ends the task, on the thread that ran it; {@code onClose} follows
+     * @param onFailure called with the exception or error that ends the task, on the thread that met it; {@code onClose} follows
      */
     void start(Task task, Consumer<Throwable> onFailure);
 
@@ -25,8 +25,8 @@ public interface TaskSlot extends Signal {
     /** Whether the caller runs in this task. */
     boolean isCurrent();
 
-    /** How long turns on this task's thread have recently waited for those of other nodes. Only the task itself may ask. */
-    default long queuedNanos() {
+    /** How many drivers have recently been waiting for this task's thread, on average. Only the task itself may ask. */
+    default long queuedDrivers() {
         return 0;
     }
 }

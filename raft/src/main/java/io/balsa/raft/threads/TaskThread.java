@@ -17,7 +17,7 @@ abstract class TaskThread {
     /** How long an action of {@link #afterTurns} waits at most for further drivers. */
     private static final long MAX_DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    private static final int AVERAGED_TURNS = 256;
+    private static final long LOAD_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier nanoTime;
 
@@ -31,16 +31,16 @@ abstract class TaskThread {
     // Used by this thread only.
     private ThreadSlot current;
     final TimerHeap timers = new TimerHeap();
-
-    /** The moving average of the time from the start of a pass to a driver's turn. */
-    long queuedNanos;
-
+    private long periodBeganNanos;
+    private long waitedNanos;
+    private long queuedDrivers;
     private boolean othersGoFirst = true;
     private final Set<Runnable> delayed = new HashSet<>();
     private long delayedSinceNanos;
 
     TaskThread(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        this.periodBeganNanos = nanoTime.getAsLong();
     }
 
     /** Has the thread look at its tasks soon. From any thread. */
@@ -135,6 +135,7 @@ abstract class TaskThread {
     private long giveDueTurns() {
         long beganNanos = nanoTime();
         long now = beganNanos;
+        measureLoad(now);
         timers.fire(now);
         boolean anyTurn = false;
         boolean anyWaits = false;
@@ -156,7 +157,7 @@ abstract class TaskThread {
                 queue.remove();
                 anyTurn = true;
                 if (slot.kind() == TaskKind.DRIVER) {
-                    queuedNanos += (now - beganNanos - queuedNanos) / AVERAGED_TURNS;
+                    waitedNanos += now - beganNanos;
                 }
                 current = slot;
                 now = slot.turn(now);
@@ -167,6 +168,20 @@ abstract class TaskThread {
         runDelayed();
         long idle = timers.fire(now);
         return isAnySignalled() ? 0 : idle;
+    }
+
+    /** The sum of the waits in a period, divided by its length, is the mean length of the queue. A sleep is part of a period. */
+    private void measureLoad(long now) {
+        if (now - periodBeganNanos >= LOAD_PERIOD_NANOS) {
+            queuedDrivers = waitedNanos / (now - periodBeganNanos);
+            waitedNanos = 0;
+            periodBeganNanos = now;
+        }
+    }
+
+    /** See {@link TaskSlot#queuedDrivers}. */
+    final long queuedDrivers() {
+        return queuedDrivers;
     }
 
     /**

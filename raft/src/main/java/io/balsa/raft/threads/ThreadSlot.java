@@ -108,8 +108,8 @@ class ThreadSlot implements TaskSlot {
     }
 
     @Override
-    public final long queuedNanos() {
-        return thread.queuedNanos;
+    public final long queuedDrivers() {
+        return thread.queuedDrivers();
     }
 
     final TaskKind kind() {

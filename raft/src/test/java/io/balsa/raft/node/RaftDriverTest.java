@@ -66,7 +66,7 @@ class RaftDriverTest {
     private final TestHardState hardState = new TestHardState();
     private Executor hardStateThreads = Runnable::run;
     private RaftDriver driver;
-    private long queuedNanos;
+    private long queuedDrivers;
     private LogWriter logWriter;
     private Applier applier;
     private SnapshotWriter snapshotWriter;
@@ -123,7 +123,7 @@ class RaftDriverTest {
                 options,
                 options.inboxBytes(),
                 wakeup,
-                () -> queuedNanos,
+                () -> queuedDrivers,
                 () -> new ClientResponse.NotLeader(Optional.empty()),
                 change -> {});
         driver.onStart();
@@ -227,10 +227,10 @@ class RaftDriverTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"idle host, 0, 1", "busy host, 250, 16", "overloaded host, 50000, 100"})
-    void aBatchWaitsForTheLastCommitAsLongAsTheHostIsBusy(String host, long queuedMicros, long waitMillis) {
+    @CsvSource({"idle host, 0, 1", "busy host, 16, 16", "overloaded host, 500, 100"})
+    void aBatchWaitsForTheLastCommitAsLongAsTheHostIsBusy(String host, long queued, long waitMillis) {
         lead();
-        queuedNanos = TimeUnit.MICROSECONDS.toNanos(queuedMicros);
+        queuedDrivers = queued;
         CompletableFuture<ClientResponse> first = propose("add a");
         long index = log.lastIndex();
         CompletableFuture<ClientResponse> second = propose("add b");
@@ -246,7 +246,7 @@ class RaftDriverTest {
     @Test
     void aBusyHostDelaysTheNoticeOfACommitButNotItsResult() {
         lead();
-        queuedNanos = TimeUnit.MICROSECONDS.toNanos(250);
+        queuedDrivers = 16;
         CompletableFuture<ClientResponse> result = propose("add a");
         long index = log.lastIndex();
         acknowledge();

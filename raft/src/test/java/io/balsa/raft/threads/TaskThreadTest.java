@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which tasks get turns, on the test's own thread and clock. */
 class TaskThreadTest {
@@ -68,25 +72,40 @@ class TaskThreadTest {
         assertThat(turns).containsExactly(first, second, log);
     }
 
-    @Test
-    void onlyDriversThatWaitForEachOtherCountAsQueued() {
-        List<Sleeper> drivers = List.of(new Sleeper(TaskKind.DRIVER), new Sleeper(TaskKind.DRIVER));
-        Sleeper log = new Sleeper(TaskKind.LOG);
-        thread.giveTurns();
-        drivers.forEach(driver -> driver.turnNanos = 100_000);
-        log.turnNanos = 5_000_000;
-
-        assertThat(queuedNanosWith(List.of(drivers.get(0), log))).isZero();
-        assertThat(queuedNanosWith(drivers)).isBetween(49_000L, 51_000L);
-        assertThat(queuedNanosWith(drivers.subList(0, 1))).isLessThan(1_000);
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "saturated, 22, 0, 10",
+        "one busy group, 1, 0, 0",
+        "timers that go off together, 22, 50, 0",
+        "bursts between sleeps, 200, 5000, 0"
+    })
+    void driversCountAsQueuedForTheShareOfTimeThatTheyWait(String host, int count, long sleepMillis, long queued) {
+        List<Sleeper> drivers = busyDrivers(count);
+        pass(drivers, 300, sleepMillis);
+        assertThat(drivers.get(0).slot.queuedDrivers()).as(host).isEqualTo(queued);
     }
 
-    private long queuedNanosWith(List<Sleeper> busy) {
-        for (int pass = 0; pass < 2_000; pass++) {
-            busy.forEach(task -> task.slot.signal());
+    @Test
+    void aSleepEndsTheLoad() {
+        List<Sleeper> drivers = busyDrivers(22);
+        pass(drivers, 300, 0);
+        pass(drivers.subList(0, 1), 1, 2_000);
+        assertThat(drivers.get(0).slot.queuedDrivers()).isZero();
+    }
+
+    private List<Sleeper> busyDrivers(int count) {
+        List<Sleeper> drivers =
+                Stream.generate(() -> new Sleeper(TaskKind.DRIVER)).limit(count).toList();
+        drivers.forEach(driver -> driver.turnNanos = 100_000);
+        return drivers;
+    }
+
+    private void pass(List<Sleeper> signalled, int times, long sleepMillis) {
+        for (int i = 0; i < times; i++) {
+            now += TimeUnit.MILLISECONDS.toNanos(sleepMillis);
+            signalled.forEach(task -> task.slot.signal());
             thread.giveTurns();
         }
-        return busy.get(0).slot.queuedNanos();
     }
 
     @Test

@@ -26,6 +26,11 @@ final class VirtualDuty implements TaskSlot {
 
         /** Called when a duty has run a round. */
         void ran(String duty);
+
+        /** See {@link TaskSlot#queuedDrivers}. */
+        default long queuedDrivers() {
+            return 0;
+        }
     }
 
     private final World world;
@@ -80,6 +85,11 @@ final class VirtualDuty implements TaskSlot {
             end();
         }
         return !running;
+    }
+
+    @Override
+    public long queuedDrivers() {
+        return host.queuedDrivers();
     }
 
     @Override

@@ -314,6 +314,12 @@ public final class SimulatedIdleGroups {
             return dutyRandom.nextLong(1_000, MILLI);
         }
 
+        /** From an idle host to one that delays its notices by a whole heartbeat, and again. */
+        @Override
+        public long queuedDrivers() {
+            return world.nowNanos() / (1_000 * MILLI) % 4 * 40;
+        }
+
         @Override
         public void ran(String duty) {
             replicas.values().forEach(Replica::observe);

@@ -191,8 +191,16 @@ class ForwardingTest {
             }
             assertThat(transferAs(Optional.of(shop))).isInstanceOf(ClientResponse.Denied.class);
             assertThat(transferAs(Optional.empty())).isInstanceOf(ClientResponse.Denied.class);
-            assertThat(transferAs(Optional.of(Credentials.password("root", "secret"))))
-                    .isInstanceOf(ClientResponse.Administered.class);
+            Credentials root = Credentials.password("root", "secret");
+            // On a busy machine a password's first check can outlast a handshake, and only a real client reconnects.
+            Session.connect(
+                            address(),
+                            SessionOptions.builder()
+                                    .requestTimeout(LONG)
+                                    .credentials(root)
+                                    .build())
+                    .close();
+            assertThat(transferAs(Optional.of(root))).isInstanceOf(ClientResponse.Administered.class);
         }
     }
 

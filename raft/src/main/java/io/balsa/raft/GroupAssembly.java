@@ -7,12 +7,12 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
-import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.verify.GroupMarkers;
 import io.balsa.raft.verify.LocalReplica;
 import io.balsa.raft.verify.Verifier;
@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** Creates a {@link RaftGroup} around a node. The owner of the node chooses its storage and connections. */
 final class GroupAssembly<M> {
@@ -91,14 +92,10 @@ final class GroupAssembly<M> {
         return leaders.appliedMembers();
     }
 
-    /** For the only group of a process. */
-    Hosting hosting() {
-        return Hosting.alone(ofNode -> port.states().beside(ofNode, description.hasQuickState));
-    }
-
-    RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options, Hosting hosting) {
+    /** @param hosting adds what a host of many groups gives the node */
+    RaftNode.Builder describe(RaftNode.Builder node, RaftOptions options, UnaryOperator<TaskRunner> hosting) {
         return node.options(options)
-                .hosting(hosting)
+                .wrapDutyRunner(ofNode -> hosting.apply(port.states().beside(ofNode, description.hasQuickState)))
                 .executor(port.executor())
                 .clientAddress(port.address())
                 .stateMachine(machine)

@@ -45,6 +45,7 @@ import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.SharedGroupLogs;
 import io.balsa.raft.storage.StateKind;
+import io.balsa.raft.threads.TaskRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -413,7 +414,8 @@ final class GroupsHost implements AutoCloseable {
         if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
             checkNotAlone(group);
         }
-        Hosting hosting = assembly.hosting().shared(group, heartbeats.replica(wireName), hardStateThreads);
+        UnaryOperator<TaskRunner> hosting =
+                tasks -> new Hosting(tasks, group, Optional.of(heartbeats.replica(wireName)), hardStateThreads);
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(wireName, id, builder -> assembly.describe(
                         describeMembers(builder, group, entry, storage), options, hosting)

@@ -547,7 +547,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             RaftNode node = parts.start(
                     replica.kindIn(settings.dataDirectory()),
                     builder -> assembly.describe(
-                            builder.transport(transport.apply(connections)), options, assembly.hosting()));
+                            builder.transport(transport.apply(connections)), options, UnaryOperator.identity()));
             return assembly.begin(node, options, peers, parts::close);
         }
     }

@@ -1,30 +1,33 @@
 package io.balsa.raft.hosted;
 
+import io.balsa.raft.threads.TaskKind;
 import io.balsa.raft.threads.TaskRunner;
+import io.balsa.raft.threads.TaskSlot;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.UnaryOperator;
 
 /**
- * What a node gets from the process that runs its group.
+ * The threads and heartbeats that a host of many groups gives a node, in place of its plain runner.
  *
- * @param threads those of the node's tasks, given the ones that it would have otherwise
  * @param groupName for the log output; empty for the only group of a process
  * @param heartbeats let the node sleep while its group is idle
  * @param hardStateThreads save the node's term and vote
  */
 public record Hosting(
-        UnaryOperator<TaskRunner> threads,
-        String groupName,
-        Optional<HostHeartbeats.Replica> heartbeats,
-        Executor hardStateThreads) {
-    /** For a node that shares no thread with others: it never sleeps, and its driver saves the votes. */
-    public static Hosting alone(UnaryOperator<TaskRunner> threads) {
-        return new Hosting(threads, "", Optional.empty(), Runnable::run);
+        TaskRunner tasks, String groupName, Optional<HostHeartbeats.Replica> heartbeats, Executor hardStateThreads)
+        implements TaskRunner {
+    /** With any other runner, a node never sleeps, and its driver saves the votes. */
+    public static Hosting of(TaskRunner runner) {
+        return runner instanceof Hosting ofHost ? ofHost : new Hosting(runner, "", Optional.empty(), Runnable::run);
     }
 
-    /** Makes the group one of many. */
-    public Hosting shared(String group, HostHeartbeats.Replica ofHost, Executor forHardState) {
-        return new Hosting(threads, group, Optional.of(ofHost), forHardState);
+    @Override
+    public TaskSlot slot(String name) {
+        return tasks.slot(name);
+    }
+
+    @Override
+    public TaskSlot slot(String name, TaskKind kind) {
+        return tasks.slot(name, kind);
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
-import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
@@ -47,7 +46,7 @@ final class NodeDescription implements Cloneable {
     // The executor of CompletableFuture's own async methods.
     Executor executor = new CompletableFuture<Void>().defaultExecutor();
     TaskRunner taskRunner = TaskRunner.ownThreads();
-    Hosting hosting = Hosting.alone(UnaryOperator.identity());
+    UnaryOperator<TaskRunner> wrapRunner = UnaryOperator.identity();
     boolean daemon;
     Optional<SnapshotBudget> snapshotBudget = Optional.empty();
     Optional<Runnable> becomeNewDisk = Optional.empty();

@@ -12,6 +12,7 @@ import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Identification;
@@ -20,7 +21,6 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.MemoryShare;
 import io.balsa.raft.threads.TaskKind;
-import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ final class NodeMachinery {
     final NodeHealth health;
 
     private final NodeDescription node;
-    private final TaskRunner runner;
+    private final Hosting hosting;
     private final DriverWatch watch;
     private final MemoryLimits limits;
     private final Reports reports;
@@ -67,7 +67,7 @@ final class NodeMachinery {
         if (hosted != null) {
             node.snapshots = node.snapshots.map(storage -> hosted.open(node.log, storage));
         }
-        runner = node.hosting.threads().apply(node.taskRunner);
+        hosting = Hosting.of(node.wrapRunner.apply(node.taskRunner));
         restored = Recovery.recover(node.snapshots, node.log, node.stateMachine);
         if (hosted != null) {
             restored.ifPresent(hosted::restored);
@@ -132,7 +132,7 @@ final class NodeMachinery {
                 node.id,
                 newCore(),
                 node.hardStates,
-                node.hosting.hardStateThreads(),
+                hosting.hardStateThreads(),
                 node.transport,
                 logWriter,
                 applier,
@@ -143,7 +143,7 @@ final class NodeMachinery {
                 node.clock,
                 lease,
                 membership,
-                node.hosting.heartbeats(),
+                hosting.heartbeats(),
                 vitals,
                 watch);
         driver = tasks.add(
@@ -157,7 +157,7 @@ final class NodeMachinery {
                         () -> new ClientResponse.NotLeader(leaderHint()),
                         this::announce));
         admission = new Admission(options, node.clock, driver::request, lease, applier, transfer);
-        health = new NodeHealth(parts, driver, admission, node.hosting.groupName());
+        health = new NodeHealth(parts, driver, admission, hosting.groupName());
         MissingMembers missing =
                 new MissingMembers(node.id, node.transport, membership, driver::observed, node.memberCommands);
         readiness = new Readiness(
@@ -169,7 +169,7 @@ final class NodeMachinery {
                 () -> vitals.lagProblem().isPresent(),
                 admission::confirm);
         membership.observe(driver.observed().configuration(), false);
-        rivals = new Rivals(node, node.hosting.groupName(), driver::observed, membership);
+        rivals = new Rivals(node, hosting.groupName(), driver::observed, membership);
         if (rivals.prepare()) {
             tasks.add(slot("rivals", TaskKind.DRIVER), slot -> rivals);
         }
@@ -203,7 +203,7 @@ final class NodeMachinery {
     }
 
     private TaskSlot slot(String role, TaskKind kind) {
-        return runner.slot("balsa-" + role + "-" + node.id, kind);
+        return hosting.slot("balsa-" + role + "-" + node.id, kind);
     }
 
     private Applier newApplier(AppendedProposals proposals, TaskSlot slot, TaskSlot driverSlot) {

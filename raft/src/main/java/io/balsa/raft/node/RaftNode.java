@@ -5,7 +5,6 @@ import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.hosted.HostedMachine;
-import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -41,6 +40,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -601,15 +601,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
             return this;
         }
 
-        /**
-         * For Balsa's own hosts.
-         *
-         * @hidden
-         */
-        // Javadoc allows the tag on methods.
-        @SuppressWarnings("InvalidBlockTag")
-        public Builder hosting(Hosting value) {
-            description.hosting = Objects.requireNonNull(value, "hosting");
+        /** Derives the runner of the node's tasks from the {@link #dutyRunner}, which still runs its watchdog. Internal; Balsa's groups add their threads with it. */
+        public Builder wrapDutyRunner(UnaryOperator<TaskRunner> value) {
+            description.wrapRunner = Objects.requireNonNull(value, "wrapDutyRunner");
             return this;
         }
 

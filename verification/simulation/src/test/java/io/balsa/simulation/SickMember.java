@@ -93,9 +93,10 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     /** @param voters empty for a member that joins */
     void begin(List<NodeId> voters) {
         MemoryLogStorage log = new MemoryLogStorage();
-        Hosting alone = Hosting.alone(UnaryOperator.identity());
         node = RaftNode.builder(id)
-                .hosting(group.product == Product.HOST ? alone.shared("", startHeartbeats(), Runnable::run) : alone)
+                .wrapDutyRunner(tasks -> group.product == Product.HOST
+                        ? new Hosting(tasks, "", Optional.of(startHeartbeats()), Runnable::run)
+                        : tasks)
                 .initialConfiguration(voters.isEmpty() ? Configuration.EMPTY : Configuration.of(voters))
                 .log((LogStorage) Proxy.newProxyInstance(
                         getClass().getClassLoader(), new Class<?>[] {LogStorage.class}, (proxy, method, arguments) -> {

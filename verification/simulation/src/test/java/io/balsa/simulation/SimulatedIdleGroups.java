@@ -341,9 +341,10 @@ public final class SimulatedIdleGroups {
 
         void begin() {
             Host host = process.host;
-            Hosting alone = Hosting.alone(UnaryOperator.identity());
             node = RaftNode.builder(host.id)
-                    .hosting(host.sleeps ? alone.shared("", process.heartbeats.replica(group), Runnable::run) : alone)
+                    .wrapDutyRunner(tasks -> host.sleeps
+                            ? new Hosting(tasks, "", Optional.of(process.heartbeats.replica(group)), Runnable::run)
+                            : tasks)
                     .voters(hosts.keySet())
                     .log(host.logs.computeIfAbsent(group, any -> new MemoryLogStorage()))
                     .hardState(host.votes.computeIfAbsent(group, any -> new MemoryHardStateStorage()))

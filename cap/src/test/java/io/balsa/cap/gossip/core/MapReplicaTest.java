@@ -113,6 +113,12 @@ class MapReplicaTest {
         }
     }
 
+    private static void deliver(MapReplica from, MapReplica to) {
+        from.takeMessages().stream()
+                .filter(outgoing -> outgoing.to().equals(to.self().node()))
+                .forEach(outgoing -> to.receive(from.self().node(), outgoing.message()));
+    }
+
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -495,5 +501,62 @@ class MapReplicaTest {
                     node -> a.receive(node, new KeyState(read, c.seen(), node.equals(C) ? stale : Optional.empty())));
             assertThat(a.get("key")).as("%s", order).isEmpty();
         }
+    }
+
+    /** A rolling restart waits for a complete copy, so each moment counts. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "connect hear",
+                "hear connect",
+                "connect hear reconnect",
+                "hear connect reconnect",
+                "connect hear cut"
+            })
+    void aRestartedCopyIsIncompleteUntilItHasTheKeys(String steps) {
+        start(A, 1).put("k", bytes("v"), millis);
+        startOthers();
+        MapReplica a = restartAlone(2);
+        MapReplica b = replicas.get(B);
+        assertThat(a.isIncomplete()).as("alone").isTrue();
+
+        for (String step : steps.split(" ", -1)) {
+            if (step.equals("hear")) {
+                b.connected(A);
+                deliver(b, a);
+            } else if (step.equals("cut")) {
+                a.disconnected(B);
+            } else {
+                a.connected(B);
+            }
+            assertThat(a.isIncomplete()).as(step).isTrue();
+        }
+        connect(A, B);
+        pass(3);
+
+        assertThat(values(A, "k")).containsExactly("v");
+        assertThat(a.isIncomplete()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "connect", "connect hear reconnect"})
+    void aMemberThatStaysSilentIsNotAwaitedForEver(String steps) {
+        start(A, 1).put("k", bytes("v"), millis);
+        startOthers();
+        MapReplica a = restartAlone(2);
+        a.tick(0);
+        for (String step : steps.split(" ", -1)) {
+            if (step.equals("hear")) {
+                replicas.get(B).connected(A);
+                deliver(replicas.get(B), a);
+            } else if (!step.isEmpty()) {
+                a.connected(B);
+            }
+        }
+
+        a.tick(4_999);
+        assertThat(a.isIncomplete()).isTrue();
+        a.tick(5_000);
+        assertThat(a.isIncomplete()).isFalse();
     }
 }

@@ -135,6 +135,25 @@ class SickMemberTest extends GroupFixture {
         recover(all);
     }
 
+    @Test
+    void aListenerThatHangsInASleepingGroupIsNamed() throws Exception {
+        List<RaftGroups> hosts = new ArrayList<>();
+        List<RaftGroup<Words>> all = new ArrayList<>();
+        for (String id : members.addresses.keySet()) {
+            RaftGroups host = members.addTo(RaftGroups.builder(id)).inMemory().open();
+            open.add(host);
+            hosts.add(host);
+            all.add(host.start("idle", Words::new));
+        }
+        RaftGroup<Words> hung = sickenLeader(all);
+        await(() -> hosts.stream().allMatch(host -> host.sleeping() == 1));
+
+        hung.onLeaderChange(leader -> call(sick));
+
+        awaitFinding(hung, hung, "listener", false);
+        recover(all);
+    }
+
     /** A quick state runs on the node's thread, as the sync of a fast disk does. */
     @Test
     void aLeaderWhoseThreadHangsStopsItsLeaderWork() throws Exception {

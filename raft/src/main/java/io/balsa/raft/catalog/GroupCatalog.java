@@ -348,7 +348,7 @@ public final class GroupCatalog {
         if (retries) {
             hosts.round(peers);
         }
-        for (Name name : List.copyOf(names.values())) {
+        for (Name name : names()) {
             if (name.settled == name.known && hasSamePeers && !(retries && hasOtherMembers(name))) {
                 continue;
             }

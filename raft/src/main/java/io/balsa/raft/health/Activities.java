@@ -66,10 +66,11 @@ public final class Activities {
         return probe;
     }
 
-    /** Ages all calls. */
-    public synchronized void pass(long nanos) {
+    /** Ages all calls, and returns whether there are any. */
+    public synchronized boolean pass(long nanos) {
         nowNanos += nanos;
         validatingNanos = nanosIn(Part.VALIDATOR) > 0 ? validatingNanos + nanos : 0;
+        return !calls.isEmpty();
     }
 
     /** For how long the validator was busy whenever time {@linkplain #pass passed}, in one call or in many. */

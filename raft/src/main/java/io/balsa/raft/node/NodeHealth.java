@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class NodeHealth {
+    /** A host may have thousands of sleeping groups. A call that begins in one of them is noticed that much later. */
+    private static final int SKIPPED_LOOKS_ASLEEP = 3;
+
     private final RaftDriver.Parts parts;
     private final RaftDriver driver;
     private final Admission admission;
@@ -30,8 +33,10 @@ final class NodeHealth {
     private volatile Runnable stopLooks = () -> {};
     private volatile boolean isClosed;
 
-    /** Used by the watchdog only. */
+    // Used by the watchdog only.
     private boolean hasRedirected;
+    private long seenPulse;
+    private int skippableLooks;
 
     /** @param group see {@link FindingLog} */
     NodeHealth(RaftDriver.Parts parts, RaftDriver driver, Admission admission, String group) {
@@ -58,12 +63,18 @@ final class NodeHealth {
     }
 
     private void look(long elapsedNanos) {
-        parts.applier().activities().pass(elapsedNanos);
         long hostPulse = parts.heartbeats().map(HostHeartbeats.Replica::pulse).orElse(0L);
+        boolean sleeps = hostPulse != 0 && hostPulse != seenPulse;
+        seenPulse = hostPulse;
+        if (sleeps && skippableLooks-- > 0) {
+            return;
+        }
+        boolean hasCalls = parts.applier().activities().pass(elapsedNanos);
         boolean hasRivals = driver.observed().configuration().voters().size() > 1;
         vitals.blocked(parts.watch().look(elapsedNanos, hostPulse, hasRivals));
         List<Health.Finding> findings = vitals.findings();
         log.update(findings, elapsedNanos);
+        skippableLooks = hasCalls || !findings.isEmpty() ? 0 : SKIPPED_LOOKS_ASLEEP;
         if (parts.watch().isDeposed() || findings.stream().anyMatch(Health.Finding::isProblem)) {
             // A sleeping driver neither reports nor finds out whether it still leads.
             parts.heartbeats().ifPresent(HostHeartbeats.Replica::disturb);

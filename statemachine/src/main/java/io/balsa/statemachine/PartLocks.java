@@ -31,8 +31,4 @@ final class PartLocks<N extends Comparable<N>> {
     Iterable<N> from(N first) {
         return holders.tailMap(first, true).keySet();
     }
-
-    boolean isEmpty() {
-        return holders.isEmpty();
-    }
 }

@@ -63,10 +63,6 @@ final class RegistryWatch {
         isClosed = true;
     }
 
-    boolean isClosed() {
-        return isClosed;
-    }
-
     /** Whether its indexes can be compared with those of the registry. */
     boolean isFollowing() {
         return isListed && !isListing;

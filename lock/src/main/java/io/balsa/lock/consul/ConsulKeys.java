@@ -16,10 +16,6 @@ final class ConsulKeys {
         this.prefix = prefix;
     }
 
-    String prefix() {
-        return prefix;
-    }
-
     /**
      * The key of a lock. Safe names are used unchanged, others are encoded. An encoded name always has a character that no safe
      * name has.

@@ -30,10 +30,6 @@ final class HeldNode implements LockSession.Member {
         return node.place().token();
     }
 
-    LockSession session() {
-        return session;
-    }
-
     synchronized boolean isOver() {
         return over;
     }

@@ -36,15 +36,6 @@ final class Budget {
                 "the unanswered " + what + " of this node may have at most " + this.maxBytes + " bytes together");
     }
 
-    /**
-     * Takes room for one more.
-     *
-     * @return false when there is none; then nothing was taken
-     */
-    boolean tryTake(long size) {
-        return tryTake(1, size);
-    }
-
     /** Takes the capacity for several requests, or for none. */
     boolean tryTake(int count, long size) {
         if (size > maxBytes || count > maxCount) {

@@ -47,11 +47,6 @@ final class DemoCluster {
         return nodes.stream().map(Node::clientAddress).collect(Collectors.joining(","));
     }
 
-    /** The client ports of all nodes, for messages. */
-    String ports() {
-        return nodes.stream().map(node -> Integer.toString(node.clientPort)).collect(Collectors.joining(", "));
-    }
-
     List<String> names() {
         return nodes.stream().map(node -> node.name).toList();
     }

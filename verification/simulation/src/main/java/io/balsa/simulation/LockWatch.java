@@ -52,10 +52,6 @@ final class LockWatch {
             ended = true;
         }
 
-        long token() {
-            return token;
-        }
-
         private boolean isExclusive() {
             return request.mode() == LockMode.EXCLUSIVE;
         }

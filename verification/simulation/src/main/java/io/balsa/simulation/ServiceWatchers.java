@@ -39,18 +39,12 @@ final class ServiceWatchers {
     private final TreeMap<Long, Map<String, Long>> projection = new TreeMap<>();
 
     private long applied;
-    private long told;
 
     /** @param reference a state machine that has applied all committed entries, including the present one */
     ServiceWatchers(WorkloadContext context, CoordinationStateMachine reference) {
         this.context = context;
         this.reference = reference;
         projection.put(0L, Map.of());
-    }
-
-    /** The number of reported events. */
-    long told() {
-        return told;
     }
 
     /** Called for each committed entry, in order. */
@@ -120,7 +114,6 @@ final class ServiceWatchers {
 
         @Override
         public void onEvent(ServiceEvent event) {
-            told++;
             process.witness(event.index());
             process.note(() -> "watch tells " + event.kind() + " " + nameOf(event.service()) + " at " + event.index());
             context.require(

@@ -73,11 +73,6 @@ final class SimulatedClient implements ClientProcess {
     }
 
     @Override
-    public long worldNanosAt(long clockNanos) {
-        return clock.worldNanosAt(clockNanos);
-    }
-
-    @Override
     public boolean isGone() {
         return gone;
     }

@@ -17,17 +17,11 @@ final class KeyBuckets {
     private final List<Map<String, Versions>> buckets = new ArrayList<>(COUNT);
     private final long[] hashes = new long[COUNT];
     private long hash;
-    private int size;
 
     KeyBuckets() {
         for (int i = 0; i < COUNT; i++) {
             buckets.add(new HashMap<>());
         }
-    }
-
-    /** How many keys there are, those that were removed lately among them. */
-    int size() {
-        return size;
     }
 
     long hash() {
@@ -57,7 +51,6 @@ final class KeyBuckets {
         int bucket = bucketOf(key);
         Map<String, Versions> keys = buckets.get(bucket);
         Versions before = versions == null ? keys.remove(key) : keys.put(key, versions);
-        size += (versions == null ? 0 : 1) - (before == null ? 0 : 1);
         long change = hashOf(key, before) ^ hashOf(key, versions);
         hashes[bucket] ^= change;
         hash ^= change;

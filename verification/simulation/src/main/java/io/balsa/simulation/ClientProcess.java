@@ -18,6 +18,9 @@ public interface ClientProcess extends Clock {
     /** The source of random numbers for what this process does. */
     SplittableRandom random();
 
+    /** The simulation's time at which this client's clock shows a time. */
+    long worldNanosAt(long clockNanos);
+
     /** Runs a task after a delay on its own clock, unless the process has ended by then. */
     void after(Duration delay, Runnable task);
 

@@ -73,6 +73,11 @@ final class SimulatedClient implements ClientProcess {
     }
 
     @Override
+    public long worldNanosAt(long clockNanos) {
+        return clock.worldNanosAt(clockNanos);
+    }
+
+    @Override
     public boolean isGone() {
         return gone;
     }

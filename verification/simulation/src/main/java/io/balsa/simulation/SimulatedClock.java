@@ -97,4 +97,9 @@ final class SimulatedClock implements Clock {
     long worldNanosAfter(long nanos) {
         return nanosUntilResumed() + (long) Math.min(nanos / pace, FAR_AWAY) + 2;
     }
+
+    /** The simulation's time at which this clock will show a time, unless it is suspended by then. */
+    long worldNanosAt(long clockNanos) {
+        return world.nowNanos() + Math.round((clockNanos - nanoTime()) / pace);
+    }
 }

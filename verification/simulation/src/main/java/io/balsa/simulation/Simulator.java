@@ -357,6 +357,11 @@ public final class Simulator {
 
     private final class Context implements WorkloadContext {
         @Override
+        public long nowNanos() {
+            return world.nowNanos();
+        }
+
+        @Override
         public SplittableRandom random(String component) {
             return world.random("workload " + component);
         }

@@ -6,6 +6,9 @@ import java.util.function.Supplier;
 
 /** The environment of a {@link Workload} apart from its processes. */
 public interface WorkloadContext {
+    /** The simulation's time. No process uses it. */
+    long nowNanos();
+
     /** The source of random numbers for a component of the workload. */
     SplittableRandom random(String component);
 

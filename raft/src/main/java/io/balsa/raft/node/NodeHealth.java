@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class NodeHealth {
-    /** A host may have thousands of sleeping groups. A call that begins in one of them is noticed that much later. */
+    /** A host may have thousands of sleeping groups. A call that begins in one of them is noticed up to 750 ms later. */
     private static final int SKIPPED_LOOKS_ASLEEP = 3;
 
     private final RaftDriver.Parts parts;
@@ -35,7 +35,6 @@ final class NodeHealth {
 
     // Used by the watchdog only.
     private boolean hasRedirected;
-    private long seenPulse;
     private int skippableLooks;
 
     /** @param group see {@link FindingLog} */
@@ -64,14 +63,13 @@ final class NodeHealth {
 
     private void look(long elapsedNanos) {
         long hostPulse = parts.heartbeats().map(HostHeartbeats.Replica::pulse).orElse(0L);
-        boolean sleeps = hostPulse != 0 && hostPulse != seenPulse;
-        seenPulse = hostPulse;
-        if (sleeps && skippableLooks-- > 0) {
+        boolean hasRivals = driver.observed().configuration().voters().size() > 1;
+        long blockedNanos = parts.watch().look(elapsedNanos, hostPulse, hasRivals);
+        if (hostPulse != 0 && blockedNanos == 0 && skippableLooks-- > 0) {
             return;
         }
         boolean hasCalls = parts.applier().activities().pass(elapsedNanos);
-        boolean hasRivals = driver.observed().configuration().voters().size() > 1;
-        vitals.blocked(parts.watch().look(elapsedNanos, hostPulse, hasRivals));
+        vitals.blocked(blockedNanos);
         List<Health.Finding> findings = vitals.findings();
         log.update(findings, elapsedNanos);
         skippableLooks = hasCalls || !findings.isEmpty() ? 0 : SKIPPED_LOOKS_ASLEEP;

@@ -79,6 +79,9 @@ public final class ServerCluster implements AutoCloseable {
         Path jar = jar();
         ServerCluster cluster = new ServerCluster(directory, secured);
         try {
+            // The launcher makes its class archives first, which a busy machine may take minutes for. No timeout must
+            // run meanwhile.
+            cluster.run(jar, "status --help");
             cluster.chooseMembers();
             if (secured) {
                 cluster.run(jar, "certificates create n1=" + HOST + " n2=" + HOST + " n3=" + HOST);

@@ -57,7 +57,8 @@ public final class CapService implements PartsService {
             Clock clock) {}
 
     /**
-     * A service whose manager comes later, since a node takes clients before it is complete. Until then only the rate is limited.
+     * A service whose manager comes later, since a node takes clients before it is complete. Until then only the rate is limited, and a node that
+     * is to keep maps withholds its status.
      *
      * @param service the node's own
      */
@@ -147,6 +148,10 @@ public final class CapService implements PartsService {
                     ? CompletableFuture.completedFuture(new ClientResponse.Answer(
                             0, CapStateText.encode(present.get().state(), millis(shared.clock()))))
                     : service.submit(request);
+        }
+        if (request instanceof ClientRequest.Status && present.isEmpty() && CapData.isNeeded(shared.rules())) {
+            // The status could not say yet that the node lacks the maps, so the cluster would seem healthy.
+            return unavailable("the node is starting");
         }
         boolean isWrite = request instanceof ClientRequest.Propose propose && !propose.isUpkeep();
         if (!isWrite && !(request instanceof ClientRequest.Read)) {

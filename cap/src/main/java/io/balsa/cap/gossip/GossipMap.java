@@ -59,6 +59,7 @@ public final class GossipMap {
     private volatile boolean isTakingAll;
     private volatile boolean isIncomplete = true;
     // The driver's thread alone.
+    private boolean hasMembers;
     private int unsentWrites;
     private long unsentBytes;
     private long nextWarningNanos = startNanos;
@@ -358,6 +359,7 @@ public final class GossipMap {
         replica.setMembers(members);
         replica.setFormer(former);
         pending.setMembers(members.size());
+        hasMembers = true;
     }
 
     void connected(NodeId peer) {
@@ -392,7 +394,7 @@ public final class GossipMap {
         }
         sendMessages();
         isTakingAll = replica.isTakingAll();
-        isIncomplete = replica.isIncomplete();
+        isIncomplete = !hasMembers || replica.isIncomplete();
         pending.answer();
         isAwaited = !pending.isEmpty();
     }

@@ -10,6 +10,7 @@ import io.balsa.server.support.OneNode;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,18 @@ class CapCommandTest {
 
     private Cli.Result run(String... arguments) {
         return Cli.runAt(node.clientAddress(), arguments);
+    }
+
+    @Test
+    void aNodeIsNotHealthyBeforeItKeepsItsMaps() {
+        cap = new CapStart(Optional.of(CapOptions.read(Map.of("cap.strategy", "ap"))));
+        node = OneNode.builder().clusterId("cap").clientService(cap::before).start();
+        node.awaitReady(LONG);
+        assertThat(run("health").exitCode()).isEqualTo(ExitCode.NOT_APPLIED.code());
+
+        cap.begin(node);
+
+        run("health", "--wait=" + LONG.toSeconds() + "s").succeeded();
     }
 
     @Test

@@ -12,22 +12,22 @@ import java.util.Map;
  * it can be reached; only what it says afterwards counts.
  */
 final class MapBacklog {
-    /** Members that stay silent for this long after the start do not keep the map, for instance while its configuration is rolled out. */
+    /** A member that stays silent for this long is assumed not to keep the map, as while its configuration is rolled out. */
     private static final long SILENCE_MILLIS = 5_000;
 
     private final Map<NodeId, VersionVector> owed = new HashMap<>();
-    /** Members that have not said what they have since they connected, and until when their earlier word stands in for that. */
+    /** Members that have not reported since they connected, and until when they are awaited. */
     private final Map<NodeId, Long> awaitedUntilMillis = new HashMap<>();
 
-    /** Whether the copy has ever had all that a member reported. */
-    private boolean hasFetched;
-
-    private long silentUntilMillis = SILENCE_MILLIS;
+    private boolean wasComplete;
+    private long aloneUntilMillis = SILENCE_MILLIS;
 
     void connected(NodeId member, long nowMillis) {
-        if (awaitedUntilMillis.put(member, nowMillis + SILENCE_MILLIS) == null) {
-            silentUntilMillis = nowMillis + SILENCE_MILLIS;
-        }
+        awaitedUntilMillis.put(member, nowMillis + SILENCE_MILLIS);
+    }
+
+    void disconnected(long nowMillis) {
+        aloneUntilMillis = nowMillis + SILENCE_MILLIS;
     }
 
     /** Notes what a member has, if this is the first message of the connection that says so. */
@@ -50,18 +50,23 @@ final class MapBacklog {
         owed.merge(member, writes, VersionVector::merge);
     }
 
-    /** What only a disconnected member has does not count: it may have lost its copy. */
+    /**
+     * What only a disconnected member has does not count: it may have lost its copy. Until this has found the copy complete once, it also waits
+     * for a first report, and for that of each connected member, since some may be empty themselves.
+     */
     boolean isPending(VersionVector seen, Map<NodeId, MapPeer> peers, long nowMillis) {
+        boolean hasReport = false;
         for (Map.Entry<NodeId, MapPeer> peer : peers.entrySet()) {
             if (peer.getValue().isConnected) {
-                long untilMillis = awaitedUntilMillis.getOrDefault(peer.getKey(), Long.MAX_VALUE);
+                Long untilMillis = awaitedUntilMillis.get(peer.getKey());
                 boolean hasAll = seen.containsAll(owed.getOrDefault(peer.getKey(), VersionVector.EMPTY));
-                if (!hasAll && nowMillis < untilMillis) {
+                if (untilMillis == null ? !hasAll : nowMillis < untilMillis && !(hasAll && wasComplete)) {
                     return true;
                 }
-                hasFetched |= !awaitedUntilMillis.containsKey(peer.getKey());
+                hasReport |= untilMillis == null;
             }
         }
-        return !hasFetched && !peers.isEmpty() && nowMillis < silentUntilMillis;
+        wasComplete |= hasReport;
+        return !wasComplete && !peers.isEmpty() && nowMillis < aloneUntilMillis;
     }
 }

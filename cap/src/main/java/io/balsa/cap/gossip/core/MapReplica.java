@@ -271,6 +271,7 @@ public final class MapReplica {
         MapPeer peer = peers.get(member);
         if (peer != null) {
             peer.isConnected = false;
+            backlog.disconnected(nowMillis);
         }
         comparisons.disconnected(member);
     }

@@ -503,34 +503,47 @@ class MapReplicaTest {
         }
     }
 
+    /** Restarts node a after a write that only b still has, and takes steps on the way to a complete copy. */
+    private MapReplica restartAndTake(String steps) {
+        start(A, 1).put("k", bytes("v"), millis);
+        startOthers();
+        MapReplica a = restartAlone(2);
+        MapReplica emptyC = new MapReplica(new Replica(C, 2), options);
+        emptyC.setMembers(NODES);
+        for (String step : steps.split(" ", -1)) {
+            switch (step) {
+                case "connect" -> a.connected(B);
+                case "cut" -> a.disconnected(B);
+                case "wait" -> a.tick(60_000);
+                case "hear" -> {
+                    replicas.get(B).connected(A);
+                    deliver(replicas.get(B), a);
+                }
+                case "hear-empty" -> {
+                    a.connected(C);
+                    emptyC.connected(A);
+                    deliver(emptyC, a);
+                }
+                default -> assertThat(step).isEqualTo("start");
+            }
+            assertThat(a.isIncomplete()).as(step).isTrue();
+        }
+        return a;
+    }
+
     /** A rolling restart waits for a complete copy, so each moment counts. */
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "connect hear",
-                "hear connect",
-                "connect hear reconnect",
-                "hear connect reconnect",
-                "connect hear cut"
+                "start connect hear",
+                "start hear connect",
+                "connect hear cut connect",
+                "connect hear wait cut connect",
+                "connect hear-empty"
             })
     void aRestartedCopyIsIncompleteUntilItHasTheKeys(String steps) {
-        start(A, 1).put("k", bytes("v"), millis);
-        startOthers();
-        MapReplica a = restartAlone(2);
-        MapReplica b = replicas.get(B);
-        assertThat(a.isIncomplete()).as("alone").isTrue();
+        MapReplica a = restartAndTake(steps);
 
-        for (String step : steps.split(" ", -1)) {
-            if (step.equals("hear")) {
-                b.connected(A);
-                deliver(b, a);
-            } else if (step.equals("cut")) {
-                a.disconnected(B);
-            } else {
-                a.connected(B);
-            }
-            assertThat(a.isIncomplete()).as(step).isTrue();
-        }
         connect(A, B);
         pass(3);
 
@@ -539,20 +552,9 @@ class MapReplicaTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "connect", "connect hear reconnect"})
-    void aMemberThatStaysSilentIsNotAwaitedForEver(String steps) {
-        start(A, 1).put("k", bytes("v"), millis);
-        startOthers();
-        MapReplica a = restartAlone(2);
-        a.tick(0);
-        for (String step : steps.split(" ", -1)) {
-            if (step.equals("hear")) {
-                replicas.get(B).connected(A);
-                deliver(replicas.get(B), a);
-            } else if (!step.isEmpty()) {
-                a.connected(B);
-            }
-        }
+    @ValueSource(strings = {"start", "connect", "connect hear cut", "connect hear cut connect", "connect hear-empty"})
+    void aMemberThatStaysSilentIsAwaitedForFiveSeconds(String steps) {
+        MapReplica a = restartAndTake(steps);
 
         a.tick(4_999);
         assertThat(a.isIncomplete()).isTrue();

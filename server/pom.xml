@@ -173,6 +173,12 @@
       <artifactId>balsa-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- ReleasedApiTest reads the class files of all published modules. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-contracts</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Released servers need it, and tests compile them from the history. -->
     <dependency>
       <groupId>org.jctools</groupId>

@@ -168,6 +168,10 @@ record ExpectedState(Map<String, Object> json) {
                 .stream().map(ExpectedState::new).toList();
     }
 
+    List<String> strings(String name) {
+        return ((List<?>) json.get(name)).stream().map(String.class::cast).toList();
+    }
+
     String string(String name) {
         return (String) json.get(name);
     }

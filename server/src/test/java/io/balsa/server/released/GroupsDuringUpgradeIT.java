@@ -25,8 +25,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A host of the last release follows and leads busy groups beside hosts of this version. */
+/** A host of a released version follows and leads busy groups beside hosts of this version. */
 @Tag("processes")
 class GroupsDuringUpgradeIT {
     private static final int GROUPS = 16;
@@ -74,11 +76,18 @@ class GroupsDuringUpgradeIT {
     }
 
     @Test
+    void aHostOfTheLatestReleaseFollowsAndLeads() throws IOException {
+        commandsApplyOnceAndInOrderWhicheverVersionLeads(Release.LATEST);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "ff76745f")
+    @Tag("full")
     // The other hosts only have to run.
     @SuppressWarnings("try")
-    void commandsApplyOnceAndInOrderWhicheverVersionLeads() throws IOException {
+    void commandsApplyOnceAndInOrderWhicheverVersionLeads(String commit) throws IOException {
         Path source = Files.writeString(directory.resolve("Old.java"), OLD_HOST);
-        try (JarProcess old = ReleasedServer.of(Release.LATEST).startSource(directory, source, addresses);
+        try (JarProcess old = ReleasedServer.of(commit).startSource(directory, source, addresses);
                 RaftGroups host = open("n1")) {
             List<RaftGroup<Counter>> groups;
             try (RaftGroups second = open("n2")) {

@@ -14,16 +14,17 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code programs}: written against it. {@code commands.sh} uses its command line.
- *   <li>{@code api.txt}: the public members that applications use; see {@link ReleasedApiTest}.
- *   <li>{@code data.txt} or {@code data.tar.xz}: the data directories of a cluster; see {@link ReleasedData}.
+ *   <li>{@code api.txt}: its public types and their members; see {@link ReleasedApiTest}.
+ *   <li>{@code data.txt} or {@code data.tar.xz}: the data directories of nodes and groups; see {@link ReleasedData}.
  *   <li>{@code expected.json}: what is in this data; see {@link ExpectedState}.
  *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
  *   <li>{@code memory.backup} and {@code disk.backup}, if the release has them: backups of an application's groups.
+ *   <li>{@code backups} and {@code shop.env}, if the release has them: backups for running hosts, and keys to import under {@code env/}.
  * </ul>
  */
 record Release(Path directory) {
     /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "ff76745f";
+    static final String LATEST = "3e736401";
 
     static List<Release> all() {
         try {
@@ -33,6 +34,22 @@ record Release(Path directory) {
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Their data has the coordination nodes {@code n1} to {@code n3}. */
+    static List<Release> withCluster() {
+        return all().stream()
+                .filter(release -> !withSingleServer().contains(release))
+                .toList();
+    }
+
+    /** Their data has one server instead, in {@code coordination}. */
+    static List<Release> withSingleServer() {
+        return with("programs/StoredEviction.java");
+    }
+
+    static List<Release> withRunningHosts() {
+        return with("programs/RunningHosts.java");
     }
 
     static List<Release> withBackup() {

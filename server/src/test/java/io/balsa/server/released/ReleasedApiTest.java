@@ -1,36 +1,33 @@
 package io.balsa.server.released;
 
+import static io.balsa.server.released.ApiListing.membersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.adapter.FileHardStateStorage;
 import io.balsa.raft.adapter.FileSnapshotStorage;
+import io.balsa.server.support.ExportedTypes;
+import io.balsa.server.support.Repository;
 import java.io.IOException;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Programs that were compiled against a released version link to this one. The file {@code api.txt} has the public members of the types that
- * applications use, in the form of {@link #membersOf}. These are the types that documents and released programs name, and those that they lead to.
- * From {@code 66cdc909} on, it also has all other exported types, and the components of records.
- * It leaves out what needs client libraries that this module does not have: Redis, Consul, ZooKeeper and Resilience4j.
+ * Programs that were compiled against a released version link to this one. The file {@code api.txt} has the {@link ExportedTypes} of a release,
+ * in the form of {@link ApiListing}. Before {@code 3e736401}, it has only some of them, and no protected members.
  */
 class ReleasedApiTest {
     @ParameterizedTest
     @MethodSource("io.balsa.server.released.Release#all")
-    void eachPublicMemberIsStillThere(Release release) throws IOException, ClassNotFoundException {
+    void eachPublicMemberIsStillThere(Release release) throws IOException {
         List<String> missing = new ArrayList<>();
         int checked = 0;
         String type = "";
@@ -38,16 +35,45 @@ class ReleasedApiTest {
         for (String line : Files.readAllLines(release.file("api.txt"))) {
             if (line.startsWith(" ")) {
                 checked++;
-                if (!members.contains(line.strip())) {
+                String member = line.strip();
+                if (!members.contains(member) && !members.contains(member.replace(ApiListing.PROTECTED, ""))) {
                     missing.add(type + line);
                 }
             } else {
                 type = line;
                 members = membersOf(type);
+                if (!ApiListing.isPublic(type)) {
+                    missing.add(type);
+                }
             }
         }
         assertThat(missing).isEmpty();
         assertThat(checked).isPositive();
+    }
+
+    /** Also writes the list for a new release. The members are those of this build, so run it on the released code. */
+    @Test
+    @Tag("slow")
+    void theListOfTheLatestReleaseHasEachExportedType() throws IOException {
+        Set<String> exported = ExportedTypes.of(Release.LATEST);
+        assertThat(exported)
+                .contains(
+                        "io.balsa.raft.RaftGroup",
+                        "io.balsa.lock.redis.RedisLock",
+                        "io.balsa.spring.shedlock.BalsaLockProvider",
+                        "io.balsa.contracts.DistributedLockContract")
+                .doesNotContain("io.balsa.raft.assembly.LocalPorts", "io.balsa.server.Balsa");
+        Files.write(
+                Path.of("target", "api.txt"),
+                exported.stream()
+                        .flatMap(type -> ApiListing.linesOf(type).stream())
+                        .toList());
+
+        Set<String> listed =
+                Set.copyOf(Repository.lines("server/src/test/resources/released/" + Release.LATEST + "/api.txt"));
+        assertThat(exported.stream().filter(type -> !listed.contains(type)))
+                .as("types that the list of %s omits; server/target/api.txt has all", Release.LATEST)
+                .isEmpty();
     }
 
     /** A method without forwarding would silently be the default one of the interface. */
@@ -62,7 +88,7 @@ class ReleasedApiTest {
 
     /** An added constructor keeps the callers of a record linking, but a record pattern names each component. */
     @Test
-    void aRecordThatGainsAComponentLosesAMember() throws ClassNotFoundException {
+    void aRecordThatGainsAComponentLosesAMember() {
         assertThat(membersOf(Before.class.getName())).contains("<components> port I");
         assertThat(membersOf(After.class.getName())).contains("port()I").doesNotContain("<components> port I");
     }
@@ -71,31 +97,40 @@ class ReleasedApiTest {
 
     record After(int port, String zone) {}
 
-    /** The public members of a type with their descriptors. The list of a record's components counts as one member. */
-    static Set<String> membersOf(String name) throws ClassNotFoundException {
-        Set<String> members = new TreeSet<>();
-        Class<?> type = Class.forName(name, false, ReleasedApiTest.class.getClassLoader());
-        for (Constructor<?> constructor : type.getConstructors()) {
-            members.add("<init>" + descriptor(void.class, constructor.getParameterTypes()));
-        }
-        for (Method method : type.getMethods()) {
-            if (method.getDeclaringClass().getName().startsWith("io.balsa.")) {
-                members.add(method.getName() + descriptor(method.getReturnType(), method.getParameterTypes()));
-            }
-        }
-        for (Field field : type.getFields()) {
-            members.add(field.getName() + " " + field.getType().descriptorString());
-        }
-        if (type.isRecord()) {
-            members.add(Stream.of(type.getRecordComponents())
-                    .map(component -> " " + component.getName() + " "
-                            + component.getType().descriptorString())
-                    .collect(Collectors.joining(",", "<components>", "")));
-        }
-        return members;
+    @Test
+    void aListHasWhatCallersAndSubclassesCanUse() {
+        assertThat(ApiListing.linesOf(Sample.class.getName()))
+                .containsExactly(
+                        Sample.class.getName(),
+                        " inherited()V",
+                        " protected <init>()V",
+                        " protected hook()V",
+                        " size I",
+                        Sample.Nested.class.getName(),
+                        Sample.Nested.Deeper.class.getName());
+        assertThat(ApiListing.isPublic(Sample.Nested.class.getName())).isTrue();
+        assertThat(ApiListing.isPublic(Sample.Internal.class.getName())).isFalse();
     }
 
-    private static String descriptor(Class<?> result, Class<?>[] parameters) {
-        return MethodType.methodType(result, parameters).toMethodDescriptorString();
+    interface Base {
+        void inherited();
+
+        static void notInherited() {}
+    }
+
+    public abstract static class Sample implements Base {
+        public int size;
+
+        protected Sample() {}
+
+        protected abstract void hook();
+
+        abstract void internal();
+
+        protected interface Nested {
+            interface Deeper {}
+        }
+
+        interface Internal {}
     }
 }

@@ -41,7 +41,7 @@ class ReleasedDataTest {
     private ExpectedState expected;
 
     @ParameterizedTest
-    @MethodSource("io.balsa.server.released.Release#all")
+    @MethodSource("io.balsa.server.released.Release#withCluster")
     void theDataOfAClusterOpensWhole(Release release) throws Exception {
         expected = ExpectedState.of(release);
         try (ReleasedCluster cluster = ReleasedCluster.start(release, directory, expected.formerPorts());

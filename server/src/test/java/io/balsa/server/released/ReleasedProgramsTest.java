@@ -25,18 +25,29 @@ class ReleasedProgramsTest {
             Set.of("Remote", "Maps", "Settings", "Stock", "OrderSaga", "BulkLoad", "ServiceNames");
 
     /** These take a copy of a released data directory, and a free port. */
-    private static final Map<String, String> DATA_DIRECTORIES =
-            Map.of("StoredGroup", "group", "StoredGroups", "groups", "StoredWords", "", "StoredCatalog", "hosts");
+    private static final Map<String, String> DATA_DIRECTORIES = Map.of(
+            "StoredGroup", "group",
+            "StoredGroups", "groups",
+            "StoredWords", "",
+            "StoredCatalog", "hosts",
+            "StoredStores", "",
+            "StoredDivergence", "diverged",
+            "StoredHosts", "hosts");
 
-    /** These take three free ports instead of one. */
-    private static final Set<String> THREE_MEMBERS = Set.of("GroupClient", "StoredCatalog");
+    /** These take several free ports instead of one. */
+    private static final Map<String, Integer> PORTS =
+            Map.of("GroupClient", 3, "StoredCatalog", 3, "GrowingGroup", 3, "StoredDivergence", 3, "StoredHosts", 4);
 
     /** Classes that other programs use. */
     private static final Set<String> SHARED = Set.of("Prices.java", "Checks.java", "Words.java", "WordsFile.java");
 
-    /** These need the released cluster or a backup, so {@link ReleasedDataTest} runs them. */
-    private static final Set<String> OF_DATA_TEST =
-            Set.of("WaitingSaga.java", "StoredPartitions.java", "RestoredWords.java");
+    /** These need released servers, a backup or commands, so {@link ReleasedDataTest} and {@link ReleasedOperationsIT} run them. */
+    private static final Set<String> OF_OTHER_TESTS = Set.of(
+            "WaitingSaga.java",
+            "StoredPartitions.java",
+            "RestoredWords.java",
+            "StoredEviction.java",
+            "RunningHosts.java");
 
     @TempDir
     private Path classes;
@@ -44,7 +55,7 @@ class ReleasedProgramsTest {
     static Stream<Arguments> programs() {
         return Release.all().stream().flatMap(release -> release.programs().stream()
                 .filter(source ->
-                        Stream.concat(SHARED.stream(), OF_DATA_TEST.stream()).noneMatch(source::endsWith))
+                        Stream.concat(SHARED.stream(), OF_OTHER_TESTS.stream()).noneMatch(source::endsWith))
                 .map(source -> Arguments.of(release, source.getFileName().toString(), source)));
     }
 
@@ -59,18 +70,23 @@ class ReleasedProgramsTest {
             ReleasedCluster formerPorts =
                     ReleasedCluster.withoutNodes(ExpectedState.of(release).formerGroupPorts());
             try (formerPorts) {
-                runWithPorts(
-                        program,
-                        data.resolve(DATA_DIRECTORIES.get(program.name())).toString());
+                String copy = data.resolve(DATA_DIRECTORIES.get(program.name())).toString();
+                if (program.name().equals("StoredHosts")) {
+                    runWithPorts(program, copy, release.file("backups").toString());
+                } else {
+                    runWithPorts(program, copy);
+                }
             }
+        } else if (program.name().equals("GrowingGroup")) {
+            runWithPorts(program, data.toString());
         } else {
             runWithPorts(program);
         }
     }
 
     private static void runWithPorts(ReleasedProgram program, String... first) throws Exception {
-        Stream<String> ports = Stream.generate(() -> Integer.toString(LocalPorts.free()))
-                .limit(THREE_MEMBERS.contains(program.name()) ? 3 : 1);
+        Stream<String> ports =
+                Stream.generate(() -> Integer.toString(LocalPorts.free())).limit(PORTS.getOrDefault(program.name(), 1));
         program.run(Stream.concat(Stream.of(first), ports).toArray(String[]::new));
     }
 

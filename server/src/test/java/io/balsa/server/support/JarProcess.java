@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.testrules.TestTimeouts;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -93,6 +94,23 @@ public final class JarProcess implements AutoCloseable {
             List<String> wrapper,
             List<String> program,
             List<String> arguments) {
+        JarProcess process = launch(directory, environment, wrapper, program, arguments);
+        process.closeInput();
+        return process;
+    }
+
+    /** Starts a class from the directory {@code classes}, with the built jar. Its standard input stays open until {@link #closeInput}. */
+    public static JarProcess startWithOpenInput(Path directory, Path classes, String main, List<String> arguments) {
+        return launch(
+                directory, Map.of(), List.of(), List.of("-cp", jar() + File.pathSeparator + classes, main), arguments);
+    }
+
+    private static JarProcess launch(
+            Path directory,
+            Map<String, String> environment,
+            List<String> wrapper,
+            List<String> program,
+            List<String> arguments) {
         int number = COUNT.incrementAndGet();
         Path out = directory.resolve("process-" + number + ".out");
         Path err = directory.resolve("process-" + number + ".err");
@@ -109,9 +127,7 @@ public final class JarProcess implements AutoCloseable {
         builder.environment().remove("BALSA_LOG_LEVEL");
         builder.environment().putAll(environment);
         try {
-            Process process = builder.start();
-            process.getOutputStream().close();
-            return new JarProcess(List.copyOf(arguments), process, out, err);
+            return new JarProcess(List.copyOf(arguments), builder.start(), out, err);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -149,6 +165,14 @@ public final class JarProcess implements AutoCloseable {
     public static Cli.Result run(Path directory, String... arguments) {
         try (JarProcess process = start(directory, List.of(arguments))) {
             return process.awaitEnd();
+        }
+    }
+
+    public void closeInput() {
+        try {
+            process.getOutputStream().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

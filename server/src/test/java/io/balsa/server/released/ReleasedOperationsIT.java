@@ -1,0 +1,138 @@
+package io.balsa.server.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.server.support.Cli;
+import io.balsa.server.support.HttpApiClient;
+import io.balsa.server.support.JarProcess;
+import io.balsa.statemachine.session.Session;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A server and hosts of groups run on released data, and give operators the released JSON and metrics. */
+class ReleasedOperationsIT {
+    @TempDir
+    private Path directory;
+
+    @TempDir
+    private Path classes;
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withSingleServer")
+    void aServerKeepsItsStateAndImportsAnEnvFile(Release release) throws Exception {
+        ExpectedState expected = ExpectedState.of(release);
+        ReleasedData.unpack(release, directory);
+        int clientPort = LocalPorts.free();
+        String address = "127.0.0.1:" + clientPort;
+        String httpAddress = "127.0.0.1:" + LocalPorts.free();
+        ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(expected.formerPorts());
+        try (formerPorts;
+                JarProcess server = serve(clientPort, httpAddress)) {
+            server.awaitLine(line -> line.startsWith("ready:"));
+            run(
+                    address,
+                    "kv",
+                    "import",
+                    "--env",
+                    "--prefix",
+                    "env/",
+                    release.file("shop.env").toString());
+            try (Session session = expected.connect(address, "nobody")) {
+                expected.assertKeys(session, false);
+            }
+            assertIncludes("outbox", run(address, "partition", "show", "outbox").json(), expected.part("outbox"));
+            assertOutput(expected, address, "verify");
+
+            HttpApiClient http = HttpApiClient.of(httpAddress);
+            String metrics = http.exchange(http.request("GET", "/metrics", ""), HttpResponse.BodyHandlers.ofString())
+                    .body();
+            assertThat(metrics.lines().map(line -> line.split("[{ ]", 2)[0])).containsAll(expected.strings("metrics"));
+
+            ReleasedProgram.compile(release.file("programs/StoredEviction.java"), classes)
+                    .run(address);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withRunningHosts")
+    void hostsAreListedAndAllTheirGroupsAreSaved(Release release) throws IOException {
+        ExpectedState expected = ExpectedState.of(release);
+        ReleasedData.unpack(release, directory);
+        ReleasedProgram program = ReleasedProgram.compile(release.file("programs/RunningHosts.java"), classes);
+        List<Integer> ports = LocalPorts.free(4);
+        List<String> arguments = new ArrayList<>(List.of(
+                directory.resolve("hosts").toString(), release.file("backups").toString()));
+        ports.forEach(port -> arguments.add(port.toString()));
+        String address = "127.0.0.1:" + ports.get(0);
+        ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(expected.formerGroupPorts());
+        try (formerPorts;
+                JarProcess hosts = JarProcess.startWithOpenInput(directory, classes, program.name(), arguments)) {
+            hosts.awaitLine("ok"::equals);
+            // The program does not wait for the drained host to connect.
+            await().untilAsserted(() -> assertOutput(expected, address, "host", "list"));
+
+            Path saved = Files.createDirectory(directory.resolve("saved"));
+            run(address, "backup", "save", "--all-groups", saved.toString());
+            assertThat(saved.toFile().list())
+                    .containsExactlyInAnyOrderElementsOf(expected.strings("groups").stream()
+                            .map(group -> group + ".backup")
+                            .toList());
+
+            hosts.closeInput();
+            hosts.awaitEnd().succeeded();
+        }
+    }
+
+    private JarProcess serve(int clientPort, String httpAddress) throws IOException {
+        Path config = Files.writeString(
+                directory.resolve("balsa.yaml"),
+                """
+                cluster: {id: released, follow_node_list: true}
+                node: {id: n1, data_directory: '%s', client_port: %s}
+                nodes: [{id: n1, address: 127.0.0.1, port: %s}]
+                monitoring: {metrics: {endpoints: ['%s']}}
+                """
+                        .formatted(directory.resolve("coordination"), clientPort, LocalPorts.free(), httpAddress));
+        return JarProcess.start(directory, List.of("serve", "--config", config.toString()));
+    }
+
+    private static Cli.Result run(String address, String... command) {
+        List<String> arguments = new ArrayList<>(List.of(command));
+        arguments.addAll(List.of("--cluster=" + address, "--output=json", "--timeout=2m"));
+        Cli.Result result = Cli.run(arguments);
+        result.succeeded();
+        return result;
+    }
+
+    private static void assertOutput(ExpectedState expected, String address, String... command) {
+        String name = String.join(" ", command);
+        assertIncludes(
+                name,
+                run(address, command).out().lines().map(Cli::parseJson).toList(),
+                expected.part("commands").get(name));
+    }
+
+    /** Compares JSON values, whose objects may have gained fields. */
+    private static void assertIncludes(String path, Object found, Object released) {
+        if (released instanceof Map<?, ?> fields && found instanceof Map<?, ?> object) {
+            fields.forEach((name, value) -> assertIncludes(path + "." + name, object.get(name), value));
+        } else if (released instanceof List<?> items && found instanceof List<?> array) {
+            assertThat(array).as(path).hasSameSizeAs(items);
+            for (int i = 0; i < items.size(); i++) {
+                assertIncludes(path + "[" + i + "]", array.get(i), items.get(i));
+            }
+        } else {
+            assertThat(found).as(path).isEqualTo(released);
+        }
+    }
+}

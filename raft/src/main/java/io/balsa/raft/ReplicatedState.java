@@ -64,8 +64,8 @@ public interface ReplicatedState {
 
     /**
      * Tells the state the time and the index, if it needs them. Called once for each entry of the log, on every member: before each
-     * command, when the deadline of {@link #nextDeadlineMillis} is due, and when the leader or the members change. Like {@link #apply}, it may
-     * change the state, and the same rules hold.
+     * command, when the deadline of {@link #nextDeadlineMillis} is due, up to once a second before that, and when the leader or the members change.
+     * Like {@link #apply}, it may change the state, and the same rules hold.
      *
      * <p>After {@link #readState}, the new object gets the index and time of the snapshot, so it can keep them for reads. If that call throws, or
      * changes what {@link #writeState} writes, the member restores into another object without it. Such a state must write both values itself,

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -170,6 +171,8 @@ class RightsOfCommandsTest {
         node = CoordinationNode.builder("n1")
                 .member("n1", "127.0.0.1:" + LocalPorts.free())
                 .clusterId("secured")
+                // Tests count entries, and a leader records the time after two of these.
+                .electionTimeout(Duration.ofMinutes(5))
                 .clientService(rest -> {
                     service.set(new CapService(rest, options, SystemClock.INSTANCE));
                     return service.get();

@@ -6,7 +6,7 @@ public enum EntryType {
     NO_OP,
     /** A client's command for the state machine. */
     COMMAND,
-    /** Carries only its timestamp. It advances the replicated clock when a deadline is due. */
+    /** Carries only its timestamp. It advances the replicated clock while a deadline is pending, and when it is due. */
     CLOCK,
     /** A {@link Configuration}. It is in effect as soon as it is in a server's log (section 6 of the paper). */
     CONFIGURATION

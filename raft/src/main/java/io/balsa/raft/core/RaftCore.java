@@ -24,7 +24,7 @@ public final class RaftCore {
     private final ServerState server;
     private final Election election;
     private final Follower follower;
-    private final ReplicatedClock clock = new ReplicatedClock();
+    private final ReplicatedClock clock;
     private final ReadIndexQueue reads;
     private final FollowerReads followerReads;
     /** The state that only a leader has; null in every other role. */
@@ -67,6 +67,7 @@ public final class RaftCore {
         server = new ServerState(options, hardState, snapshot, log);
         election = new Election(server, promisedMillis);
         follower = new Follower(server);
+        clock = new ReplicatedClock(server);
         reads = new ReadIndexQueue(server);
         followerReads = new FollowerReads(server, new SplittableRandom(~options.seed()).nextLong());
     }
@@ -157,7 +158,14 @@ public final class RaftCore {
      * last stamp in their log.
      */
     public long clockMillis() {
-        return server.isLeader() ? clock.stampMillis(server.nowMillis) : server.log.lastTimeMillis();
+        return server.isLeader() ? clock.stampMillis() : server.log.lastTimeMillis();
+    }
+
+    /** Tells a follower that its leader, which sent no heartbeats, was alive until so many milliseconds ago. Only the replicated clock uses that. */
+    public void leaderWasAlive(long millisAgo) {
+        if (!server.isLeader()) {
+            clock.leaderLivedUntil(server.nowMillis - Math.max(0, millisAgo));
+        }
     }
 
     /**
@@ -550,6 +558,7 @@ public final class RaftCore {
     private void receiveAppendEntries(Message.AppendEntries request) {
         hearLeader(request.from());
         follower.handle(request);
+        clock.heardLeader();
     }
 
     private void hearLeader(NodeId leader) {
@@ -572,7 +581,7 @@ public final class RaftCore {
 
     private void becomeLeader() {
         server.become(Role.LEADER, Optional.of(server.self));
-        clock.start(server.log.lastTimeMillis(), server.nowMillis);
+        clock.start();
         replication = new Replication(server, clock);
         membership = new MembershipChanger(server, replication);
         transfer = new LeadershipTransfer(server, replication);
@@ -591,6 +600,7 @@ public final class RaftCore {
      */
     private void stepDown(boolean superseded) {
         if (server.isLeader()) {
+            clock.stop();
             reads.refuseAll();
             transfer.leadershipEnded(superseded);
             membership.leadershipEnded();

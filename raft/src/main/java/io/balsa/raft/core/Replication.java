@@ -93,8 +93,7 @@ final class Replication {
 
     /** Appends an entry of this term. {@link #sendEntries()} sends it. */
     void append(EntryType type, byte[] payload) {
-        LogEntry entry = new LogEntry(
-                server.log.lastIndex() + 1, server.term(), type, clock.stampMillis(server.nowMillis), payload);
+        LogEntry entry = new LogEntry(server.log.lastIndex() + 1, server.term(), type, clock.stampMillis(), payload);
         server.log.append(entry);
         uncommittedBytes += entry.sizeInBytes();
     }

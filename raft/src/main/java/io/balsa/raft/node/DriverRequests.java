@@ -5,6 +5,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.ApplyCost;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
 import java.util.ArrayList;
@@ -41,6 +42,8 @@ final class DriverRequests {
     private final RaftCore core;
     private final Applier applier;
     private final DriverHealth health;
+    private final LeaderEntries ownEntries;
+    private final Runnable tick;
     private final List<Held> held = new ArrayList<>();
     private final Clock clock;
     private final Backpressure backpressure;
@@ -54,19 +57,26 @@ final class DriverRequests {
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
 
-    /** @param notLeader makes the answer to requests that need the leader */
+    /**
+     * @param tick tells the core the time
+     * @param notLeader makes the answer to requests that need the leader
+     */
     DriverRequests(
             RaftDriver.Parts parts,
             Backpressure backpressure,
             DriverHealth health,
+            LeaderEntries ownEntries,
+            Runnable tick,
             Supplier<ClientResponse> notLeader) {
         this.applier = parts.applier();
         this.health = health;
+        this.ownEntries = ownEntries;
+        this.tick = tick;
         this.core = parts.core();
         this.clock = parts.clock();
         this.backpressure = backpressure;
         this.notLeader = notLeader;
-        this.proposals = new ProposalBatcher(core, parts.appendedProposals(), delay, lastRequestId);
+        this.proposals = new ProposalBatcher(core, parts.appendedProposals(), delay, lastRequestId, tick);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
     }
 
@@ -79,12 +89,8 @@ final class DriverRequests {
         delay.setBusyNanos(nanos);
     }
 
-    /**
-     * Takes queued requests, and returns their number.
-     *
-     * @param tick tells the core the time, before it is asked to confirm reads
-     */
-    int step(int most, Runnable tick) {
+    /** Takes queued requests, and returns their number. */
+    int step(int most) {
         int work = 0;
         long now = clock.nanoTime();
         Request request;
@@ -141,6 +147,10 @@ final class DriverRequests {
             request.answer(new ClientResponse.Refused(true, reject.reason()));
         } else if (verdict instanceof Succession.Proceed proceed && request.handOver()) {
             proposals.propose(now);
+            if (proceed.request() instanceof ClientRequest.TransferLeadership) {
+                // In a rolling restart the successor has just started, and does not know the age of the last entry.
+                ownEntries.recordTime();
+            }
             long requestId = ++lastRequestId.value;
             handedOver.put(requestId, request);
             core.step(AdminRequest.input(proceed.request(), requestId));

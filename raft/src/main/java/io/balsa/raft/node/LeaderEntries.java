@@ -8,10 +8,16 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The entries that a leader proposes by itself: the time, and the addresses of members that have moved. Used by the driver only. */
+/**
+ * The entries that a leader proposes by itself: the time, and the addresses of members that have moved. Used by the driver only.
+ *
+ * <p>The time is written when a deadline of the state is due. While one is pending, a quiet leader also records the time periodically: followers count
+ * the time since the last entry, but not while they are down or cut off. Without a deadline nothing is written.
+ */
 final class LeaderEntries {
     /** How often a leader asks whether members have moved. */
     private static final long ADDRESSES_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -19,14 +25,32 @@ final class LeaderEntries {
     /** The least time between clock entries, if the state machine does not remove a deadline that has passed. */
     private static final long CLOCK_ENTRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    private static final long MIN_RECORD_MILLIS = 1_000;
+
+    /** A sleeping group wakes up to record the time after this part of the time to its deadline, within the next two bounds. */
+    private static final int SLEEPS_PER_DEADLINE = 10;
+
+    private static final int MIN_SLEEP_RECORDS = 10;
+    private static final long MAX_SLEEP_MILLIS = 60_000;
+
     private final RaftCore core;
     private final Applier applier;
     private final Transport transport;
     private final Clock clock;
+    private final long recordMillis;
     private long clockEntryNanos;
     private long addressesNanos;
+    private long lastIndex;
+    private long recordIndex;
 
-    LeaderEntries(RaftDriver.Parts parts) {
+    /** By the replicated clock, like {@link #nextRecordMillis}. */
+    private long lastEntryMillis;
+
+    private long nextRecordMillis;
+
+    LeaderEntries(RaftDriver.Parts parts, Duration electionTimeout) {
+        // A group needs an election timeout without entries to fall asleep.
+        this.recordMillis = Math.max(MIN_RECORD_MILLIS, 2 * electionTimeout.toMillis());
         this.core = parts.core();
         this.applier = parts.applier();
         this.transport = parts.transport();
@@ -36,38 +60,78 @@ final class LeaderEntries {
     }
 
     void proposeDue(long tickedNanos) {
-        proposeClockEntryWhenDue();
+        if (core.role() != Role.LEADER) {
+            return;
+        }
+        noteLastEntry();
+        if (core.clockMillis() >= pendingDeadlineMillis()) {
+            proposeDeadline();
+        } else if (core.clockMillis() >= nextRecordMillis) {
+            recordTime();
+        }
         correctAddressesWhenDue(tickedNanos);
     }
 
-    /** Until the next deadline of the state machine needs an entry; {@link Long#MAX_VALUE} if none does. */
+    /** Until a leader must wake up for a clock entry; {@link Long#MAX_VALUE} for never. One that sends heartbeats has turns enough for the others. */
     long millisUntilDue() {
-        // The applied index is read first, so the deadline belongs to it or to a later one.
-        boolean appliedAll = applier.lastApplied() == core.lastIndex();
-        long deadline = applier.nextDeadlineMillis();
-        return appliedAll && deadline != StateMachine.NO_DEADLINE ? deadline - core.clockMillis() : Long.MAX_VALUE;
+        long deadline = pendingDeadlineMillis();
+        if (deadline == StateMachine.NO_DEADLINE) {
+            return Long.MAX_VALUE;
+        }
+        long sleepMillis = Math.min(MAX_SLEEP_MILLIS, (deadline - lastEntryMillis) / SLEEPS_PER_DEADLINE);
+        long wakeMillis = lastEntryMillis + Math.max(sleepMillis, MIN_SLEEP_RECORDS * recordMillis);
+        return (isAllApplied() ? Math.min(deadline, wakeMillis) : deadline) - core.clockMillis();
+    }
+
+    /** Writes the time to the log, if a deadline depends on it and no entry is in flight. */
+    void recordTime() {
+        if (core.role() == Role.LEADER && isAllApplied() && applier.nextDeadlineMillis() != StateMachine.NO_DEADLINE) {
+            // Also if the core rejects the entry, as during a transfer: each rejection causes another turn.
+            nextRecordMillis = core.clockMillis() + recordMillis;
+            proposeClockEntry();
+            recordIndex = core.lastIndex();
+        }
     }
 
     /**
-     * Proposes an entry that only carries the time, when a deadline of the state machine is due. Other entries that are in flight carry the
-     * time too. Without this rule, an idle log without a quorum would grow.
+     * The state's next deadline, unless entries are in flight, which carry the time too. Without that rule, an idle log without a quorum would
+     * grow. A mere record of the time delays no deadline.
      */
-    private void proposeClockEntryWhenDue() {
-        if (core.role() != Role.LEADER
-                || applier.lastApplied() != core.lastIndex()
-                || core.clockMillis() < applier.nextDeadlineMillis()) {
-            return;
+    private long pendingDeadlineMillis() {
+        // The applied index is read first, so the deadline belongs to it or to a later one.
+        return isAllApplied() || core.lastIndex() == recordIndex
+                ? applier.nextDeadlineMillis()
+                : StateMachine.NO_DEADLINE;
+    }
+
+    private boolean isAllApplied() {
+        return applier.lastApplied() == core.lastIndex();
+    }
+
+    private void noteLastEntry() {
+        if (lastIndex != core.lastIndex()) {
+            lastIndex = core.lastIndex();
+            lastEntryMillis = core.clockMillis();
+            nextRecordMillis = lastEntryMillis + recordMillis;
         }
+    }
+
+    private void proposeClockEntry() {
+        core.step(new Input.Propose(DriverRequests.NO_REQUEST, EntryType.CLOCK, new byte[0]));
+        noteLastEntry();
+    }
+
+    private void proposeDeadline() {
         long now = clock.nanoTime();
         if (now - clockEntryNanos >= CLOCK_ENTRY_NANOS) {
             clockEntryNanos = now;
-            core.step(new Input.Propose(DriverRequests.NO_REQUEST, EntryType.CLOCK, new byte[0]));
+            proposeClockEntry();
         }
     }
 
     /** Puts new addresses of members that have moved into the configuration, from which new members learn them. */
     private void correctAddressesWhenDue(long tickedNanos) {
-        if (core.role() != Role.LEADER || tickedNanos - addressesNanos < ADDRESSES_NANOS) {
+        if (tickedNanos - addressesNanos < ADDRESSES_NANOS) {
             return;
         }
         addressesNanos = tickedNanos;

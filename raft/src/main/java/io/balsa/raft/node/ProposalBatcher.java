@@ -32,6 +32,7 @@ final class ProposalBatcher {
     private final AppendedProposals appendedProposals;
     private final ProposalDelay delay;
     private final MutableLong lastRequestId;
+    private final Runnable tick;
     /** The next batch. */
     private final List<Proposal> waiting = new ArrayList<>();
 
@@ -42,13 +43,21 @@ final class ProposalBatcher {
 
     private final TracedCommands traced = new TracedCommands();
 
-    /** @param lastRequestId counts all kinds of requests of the driver */
+    /**
+     * @param lastRequestId counts all kinds of requests of the driver
+     * @param tick tells the core the time
+     */
     ProposalBatcher(
-            RaftCore core, AppendedProposals appendedProposals, ProposalDelay delay, MutableLong lastRequestId) {
+            RaftCore core,
+            AppendedProposals appendedProposals,
+            ProposalDelay delay,
+            MutableLong lastRequestId,
+            Runnable tick) {
         this.core = core;
         this.appendedProposals = appendedProposals;
         this.delay = delay;
         this.lastRequestId = lastRequestId;
+        this.tick = tick;
     }
 
     /** Adds a proposal to the batch. */
@@ -122,6 +131,11 @@ final class ProposalBatcher {
         Proposed batch = new Proposed(lastRequestId.value + 1, together);
         lastRequestId.value += together.size();
         proposed.addLast(batch);
+        if (core.role() == Role.LEADER) {
+            // These commands may have been sent during a stall after the last tick. A stamp from before that would
+            // expire a lock while its holder still counts it as valid.
+            tick.run();
+        }
         core.step(new Input.Propose(batch.firstRequestId(), EntryType.COMMAND, commands, isUpkeep));
     }
 

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Decides when the driver of an idle group ignores the core's timers, and relies on {@link HostHeartbeats} instead. Every turn ends the sleep.
  *
- * <p>The core knows nothing of this. It sees a sleep as a pause of its process, which it must survive at any time: a leader's lease runs out,
+ * <p>The core sees a sleep as a pause of its process, which it must survive at any time: a leader's lease runs out,
  * and a follower keeps its promise for longer. So a wrong decision here can delay an election, but can't break safety. Used by the driver
  * only, unless a method says otherwise.
  */
@@ -97,6 +97,11 @@ final class Quiescence {
         isAsleep = false;
         time.slept(replica.silentNanos());
         return true;
+    }
+
+    /** Lets a follower's replicated clock count the part of a sleep for which the leader's host has vouched. Called after the tick. */
+    void countSleep() {
+        core.leaderWasAlive(millis(replica.silentNanos()));
     }
 
     /**

@@ -176,8 +176,8 @@ final class RaftDriver implements Task {
                         new Quiescence(self, core, time, replica, options.electionTimeout(), wakeup, health::isAtRest))
                 .orElse(null);
         this.observed = observe();
-        this.clients = new DriverRequests(parts, backpressure, health, notLeader);
-        this.ownEntries = new LeaderEntries(parts);
+        this.ownEntries = new LeaderEntries(parts, options.electionTimeout());
+        this.clients = new DriverRequests(parts, backpressure, health, ownEntries, this::tick, notLeader);
     }
 
     /**
@@ -280,7 +280,7 @@ final class RaftDriver implements Task {
         work += stepReports();
         work += stepPeers();
         if (!core.isInDoubt()) {
-            work += clients.step(MAX_EVENTS_PER_TURN, this::tick);
+            work += clients.step(MAX_EVENTS_PER_TURN);
         }
         ownEntries.proposeDue(time.tickedNanos());
         // Before the applier gets committed entries, since they may have replaced durable ones.
@@ -392,7 +392,9 @@ final class RaftDriver implements Task {
             return 0;
         }
         core.step(tick);
-        if (tick.pausedMillis() > 0 && !hasSlept) {
+        if (hasSlept) {
+            quiescence.countSleep();
+        } else if (tick.pausedMillis() > 0) {
             pauses.tell(TimeUnit.MILLISECONDS.toNanos(tick.pausedMillis()));
         }
         snapshots.ifPresent(transfer -> transfer.setPaused(health.withholdsSnapshots()));

@@ -53,7 +53,8 @@ public interface StateMachine {
 
     /**
      * The replicated time in milliseconds at which {@link #apply} has something to expire, or {@link #NO_DEADLINE}. If no
-     * other entry is written by then, the leader appends one that carries only the time.
+     * other entry is written by then, the leader appends one that carries only the time. It does so up to once a second
+     * before that too, so that the time survives restarts.
      */
     long nextDeadlineMillis();
 

@@ -274,7 +274,7 @@ class RaftDriverTest {
 
     @Test
     @Tag("case-70")
-    void aDeadlineThatIsDueGetsOneClockEntryAndNotBefore() {
+    void aDeadlineGetsOneClockEntryPerSecondUntilItIsDue() {
         start(RaftOptions.DEFAULT, N1);
         live(2_000);
         assertThat(propose("alarm 10000")).isCompleted();
@@ -283,7 +283,35 @@ class RaftDriverTest {
         live(2);
         assertThat(machine.words()).containsExactly("rang");
         live(60_000);
-        assertThat(machine.applied(EntryType.CLOCK)).isEqualTo(1);
+        assertThat(machine.applied(EntryType.CLOCK)).isEqualTo(10);
+    }
+
+    @Test
+    @Tag("case-71")
+    void aCommandIsNotStampedFromBeforeAStallInsideTheTurn() {
+        start(RaftOptions.DEFAULT, N1);
+        live(2_000);
+        // The driver can't tell whether a command in its queue was sent before this stall or at its end.
+        pauseNanos = TimeUnit.MILLISECONDS.toNanos(300);
+        assertThat(propose("alarm 500")).isCompleted();
+        live(499);
+        assertThat(machine.words()).isEmpty();
+        live(2);
+        assertThat(machine.words()).containsExactly("rang");
+    }
+
+    @Test
+    void aRecordOfTheTimeThatIsInFlightDelaysNoDeadline() {
+        start(RaftOptions.DEFAULT, N1);
+        live(2_000);
+        assertThat(propose("alarm 5000")).isCompleted();
+        long before = log.lastIndex();
+        for (int second = 0; second < 10; second++) {
+            // The log writer gets no turn meanwhile.
+            nowNanos += TimeUnit.SECONDS.toNanos(1);
+            driver.doWork();
+        }
+        assertThat(driver.observed().lastIndex()).isEqualTo(before + 2);
     }
 
     @Test

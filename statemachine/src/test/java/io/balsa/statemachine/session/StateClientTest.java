@@ -22,8 +22,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a client without a session reads and writes. The cluster has one node, so nothing but the tests adds log entries. */
 class StateClientTest {
+    /** A leader records the time after two election timeouts, which would be counted too. */
     @RegisterExtension
-    static final TestClients CLIENTS = new TestClients(1);
+    static final TestClients CLIENTS = new TestClients(() -> TestCluster.inMemory(1, Duration.ofMinutes(5)));
 
     /** Before the first command, the leader writes that all members know the newest format. */
     @BeforeEach

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -29,18 +30,22 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class TestClients implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     static final Duration LONG = Duration.ofSeconds(30);
 
-    private final int nodes;
+    private final Supplier<TestCluster> starter;
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private TestCluster cluster;
 
     /** @param nodes the number of nodes, whose data is in memory */
     TestClients(int nodes) {
-        this.nodes = nodes;
+        this(() -> TestCluster.inMemory(nodes));
+    }
+
+    TestClients(Supplier<TestCluster> starter) {
+        this.starter = starter;
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        cluster = TestCluster.inMemory(nodes);
+        cluster = starter.get();
         cluster.awaitLeader();
     }
 

@@ -11,6 +11,7 @@ import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.LocalCluster;
 import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(TestTimeouts.TEST_SECONDS)
 class HttpLocksTest {
-    /** The cluster has one node, so nothing but the test adds entries. */
+    /** Nothing but the test adds entries: the cluster has one node, which records the time only after two election timeouts. */
     @Test
     void eachRequestForALockWritesOneLogEntry(@TempDir Path directory) {
-        try (LocalCluster cluster = LocalCluster.start(1)) {
+        try (LocalCluster cluster = LocalCluster.start(1, node -> node.electionTimeout(Duration.ofMinutes(5)))) {
             CoordinationNode node = cluster.node(cluster.awaitLeader(JarProcess.PATIENCE));
             node.awaitReady(JarProcess.PATIENCE);
             try (Monitoring port = HttpPorts.open(node, directory)) {

@@ -41,6 +41,7 @@ final class NodeMachinery {
     final Applier applier;
     final Optional<SnapshotWriter> snapshotWriter;
     final Admission admission;
+    final ReadLease lease;
     final MembershipWatch membership;
     final Rivals rivals;
     final Readiness readiness;
@@ -127,7 +128,7 @@ final class NodeMachinery {
         boolean joins = node.configuration.isEmpty() && !node.id.isOnNewDisk();
         membership.setKnownMembers(joins ? KnownMembers.NONE : node.knownMembers, formerMembers());
         node.becomeNewDisk.ifPresent(membership::setBecomeNewDisk);
-        ReadLease lease = new ReadLease(node.clock);
+        lease = new ReadLease(node.clock);
         RaftDriver.Parts parts = new RaftDriver.Parts(
                 node.id,
                 newCore(),

@@ -294,6 +294,11 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 machinery.admission.figures(), machinery.leaders.unchanged(), machinery.logWriter.queuedBytes());
     }
 
+    /** Whether this node would now serve a {@code LEASE} read without a round trip. For monitoring, from any thread: the lease may expire at once. */
+    public boolean hasReadLease() {
+        return machinery.lease.isValid();
+    }
+
     /** For how long this node has applied no entry. Meanwhile the clock of its state stands still. */
     public Duration idle() {
         return machinery.applier.idle();

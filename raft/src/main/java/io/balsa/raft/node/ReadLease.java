@@ -62,6 +62,15 @@ final class ReadLease {
         if (!isUsed) {
             isUsed = true;
         }
+        return validIndex();
+    }
+
+    /** Whether there is a lease now. Unlike a read, this keeps no group awake. */
+    boolean isValid() {
+        return validIndex() != NONE;
+    }
+
+    private long validIndex() {
         Span known = span;
         // The clock is read after the lease. So it shows a pause in between, or a suspension of the machine.
         return known != null && clock.nanosSince(known.fromNanos) < known.lengthNanos ? known.index : NONE;

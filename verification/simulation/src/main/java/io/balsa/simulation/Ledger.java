@@ -6,6 +6,7 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateMachine;
 import java.util.ArrayList;
@@ -31,7 +32,12 @@ final class Ledger {
     /** The states of the servers are compared each time after this many entries. */
     private static final long HASH_EVERY = 32;
 
-    private record Position(long index, long term) {}
+    /** Identifies an entry, and all entries before it. */
+    record Position(long index, long term) {
+        static Position of(LogEntry entry) {
+            return new Position(entry.index(), entry.term());
+        }
+    }
 
     private record Written(LogEntry entry, long previousTerm) {}
 
@@ -59,6 +65,9 @@ final class Ledger {
     private final Set<NodeId> overwritten = new HashSet<>();
 
     private final Members members;
+    private final EntryStamps stamps;
+    private final PowerCuts powerCuts;
+    private long highestCommitIndex;
     private BiConsumer<LogEntry, byte[]> onFirstApplied = (entry, result) -> {};
     private Consumer<SimulatedNode> onLeader = leader -> {};
 
@@ -67,6 +76,8 @@ final class Ledger {
         this.base = base;
         this.members = new Members(cluster.world(), first);
         this.votes = new Votes(cluster.world());
+        this.stamps = new EntryStamps(cluster.world(), cluster.plan().drift());
+        this.powerCuts = new PowerCuts(cluster, base, first);
     }
 
     /** Sets a listener for committed entries. It gets each one with its result when the first server applies it. */
@@ -133,6 +144,18 @@ final class Ledger {
         observed.put(node.id(), NOTHING);
     }
 
+    /** Called when a request of a client has reached a machine. */
+    void arrived(ClientRequest request) {
+        if (request instanceof ClientRequest.Propose propose) {
+            stamps.arrived(propose.command());
+        }
+    }
+
+    /** Called after each operation of a disk. */
+    void diskChanged() {
+        powerCuts.check();
+    }
+
     /** Only a server with the data directory that holds its earlier promises may make new ones. */
     private void takesPart(SimulatedNode node, Object by) {
         require(
@@ -187,14 +210,17 @@ final class Ledger {
             long previousTerm =
                     entry.index() > node.disk().firstIndex() ? node.disk().termWritten(entry.index() - 1) : -1;
             matches(node, entry, previousTerm);
-            seen(node, entry);
+            seen(node, entry, previousTerm);
             if (node.id().equals(leaders.get(entry.term())) && isInTerm(node, entry.term())) {
                 leaderAppends(node, entry);
             }
         }
     }
 
-    private void seen(SimulatedNode node, LogEntry entry) {
+    private void seen(SimulatedNode node, LogEntry entry, long previousTerm) {
+        if (powerCuts.seen(entry, previousTerm)) {
+            stamps.appeared(entry);
+        }
         if (members.seen(entry)) {
             cluster.nemesis().timedFaults().configurationAppears(node, Configuration.decode(entry.payload()));
         }
@@ -213,7 +239,7 @@ final class Ledger {
      * Log matching: if two entries have the same index and term, they are equal, and so are all entries before them.
      */
     private void matches(SimulatedNode node, LogEntry entry, long previousTerm) {
-        Position position = new Position(entry.index(), entry.term());
+        Position position = Position.of(entry);
         Written written = entries.get(position);
         if (written == null || written.previousTerm() < 0) {
             entries.put(position, new Written(entry, previousTerm));
@@ -302,7 +328,11 @@ final class Ledger {
                         Locale.ROOT, "%s sends %s, but its disk says term %d", node, message, durable.term()));
         if (message instanceof Message.AppendEntries append) {
             leads(node, append.term());
-            append.entries().forEach(entry -> seen(node, entry));
+            long previousTerm = append.prevLogTerm();
+            for (LogEntry entry : append.entries()) {
+                seen(node, entry, previousTerm);
+                previousTerm = entry.term();
+            }
         } else if (message instanceof Message.InstallSnapshot install) {
             leads(node, install.term());
         } else if (message instanceof Message.RequestVoteResponse response && response.granted()) {
@@ -367,6 +397,12 @@ final class Ledger {
 
     /** Called when a thread of a server has done some work. */
     void ran(SimulatedNode node, NodeStatus status) {
+        if (status.commitIndex() > highestCommitIndex) {
+            highestCommitIndex = status.commitIndex();
+            cluster.nodes().stream().filter(other -> other != node).forEach(this::checkLease);
+        } else if (status.commitIndex() < highestCommitIndex) {
+            checkLease(node);
+        }
         Observed before = observed.getOrDefault(node.id(), NOTHING);
         if (status.term() == before.term()
                 && status.commitIndex() == before.commitIndex()
@@ -410,6 +446,14 @@ final class Ledger {
         observed.put(
                 node.id(),
                 new Observed(status.term(), status.commitIndex(), status.lastApplied(), status.configuration()));
+    }
+
+    /** A read would be stale in this state, whether or not a client happens to send one. */
+    private void checkLease(SimulatedNode node) {
+        require(
+                !node.hasReadLease() || node.status().orElseThrow().commitIndex() >= highestCommitIndex,
+                "read-lease",
+                () -> node + " holds a read lease, but another server has committed further, to " + highestCommitIndex);
     }
 
     /**
@@ -486,6 +530,8 @@ final class Ledger {
                 () -> String.format(Locale.ROOT, "%s applies %s after %d entries", node, entry, committedEntries()));
         committed.add(new Committed(entry, node.status().map(NodeStatus::term).orElse(Long.MAX_VALUE)));
         members.committed(entry);
+        stamps.committed(entry);
+        powerCuts.committed(entry);
     }
 
     void applied(SimulatedNode node, LogEntry entry, byte[] result, StateMachine machine) {

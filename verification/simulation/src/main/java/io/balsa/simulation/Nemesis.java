@@ -284,7 +284,10 @@ final class Nemesis {
             return false;
         }
         long nanos = random.nextLong(10 * MILLI, 3_000 * MILLI);
-        if (fault == Fault.PAUSE) {
+        if (fault == Fault.PAUSE && nanos % 3 == 0) {
+            // Mostly too short to cost a leader its role.
+            node.stallInsideTurn(nanos / 4);
+        } else if (fault == Fault.PAUSE) {
             node.pause(nanos);
         } else if (fault == Fault.SUSPENSION) {
             node.suspend(nanos);

@@ -197,6 +197,26 @@ final class SimulatedDisk {
         unsynced.clear();
     }
 
+    /** The index up to which a snapshot stands for the log. */
+    long compactedIndex() {
+        return Math.max(durable.firstIndex - 1, snapshots.lastIndex());
+    }
+
+    Optional<LogEntry> lastSynced() {
+        return durable.entries.isEmpty() ? Optional.empty() : Optional.of(durable.at(durable.lastIndex()));
+    }
+
+    /** After a power cut, the log may end with any of these. */
+    List<LogEntry> unsyncedEntries() {
+        List<LogEntry> entries = new ArrayList<>();
+        for (LogWrite write : unsynced) {
+            if (write instanceof Append append) {
+                entries.addAll(append.entries());
+            }
+        }
+        return entries;
+    }
+
     boolean hasUnsynced() {
         return !unsynced.isEmpty();
     }

@@ -189,6 +189,10 @@ final class SimulatedNode {
         return running.map(process -> process.node.status());
     }
 
+    boolean hasReadLease() {
+        return running.isPresent() && running.get().node.hasReadLease();
+    }
+
     // ---- processes -------------------------------------------------------------------------------------------------
 
     void start() {
@@ -276,6 +280,12 @@ final class SimulatedNode {
         note("is paused for " + nanos / 1_000_000 + " ms");
     }
 
+    /** Stalls the driver alone, right after one of its next readings of the clock. */
+    void stallInsideTurn(long nanos) {
+        running.ifPresent(process -> process.stallingClock.stall(nanos, random));
+        note("has a driver that stalls for " + nanos / 1_000_000 + " ms");
+    }
+
     /** Suspends the whole machine, including its clock. */
     void suspend(long nanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + nanos);
@@ -287,6 +297,7 @@ final class SimulatedNode {
     void resume() {
         operationsUntilPowerLoss = 0;
         clock.resume();
+        running.ifPresent(process -> process.stallingClock.cancel());
         pausedUntilNanos = 0;
         stalledUntilNanos = 0;
     }
@@ -324,6 +335,7 @@ final class SimulatedNode {
         }
         Incarnation process = running.get();
         long number = ++requests;
+        cluster.ledger().arrived(request);
         underWay.put(number, answer);
         whenAwake(process, () -> {
             long committedBefore = cluster.ledger().committedEntries();
@@ -402,6 +414,7 @@ final class SimulatedNode {
     /** One process, from its start to its end. */
     private final class Incarnation implements VirtualDuty.Host, SimulatedDisk.Faults {
         private final Executor network = action -> whenAwake(this, action);
+        private final StallingClock stallingClock = new StallingClock(world, this);
         private final String name;
         private final WatchedMachine machine;
         private SimulatedTransport transport;
@@ -444,13 +457,14 @@ final class SimulatedNode {
                             machine.machine() instanceof StoredMachine stored
                                     ? stored.onDisk(SimulatedNode.this, disk, this)
                                     : machine)
-                    .clock(clock)
+                    .clock(stallingClock)
                     .clientAddress(clientAddress())
                     .peerDirectory(new Announced())
                     .becomeNewDisk(() -> world.after(MICRO, SimulatedNode.this::comeBack))
                     .options(cluster.raftOptions(random.nextLong(), electionTimeout))
                     .daemon(true)
-                    .dutyRunner(duty -> new VirtualDuty(world, this, duty, dutyRandom.split()))
+                    .dutyRunner(
+                            duty -> stallingClock.watch(duty, new VirtualDuty(world, this, duty, dutyRandom.split())))
                     .executor(task -> world.after(MICRO, () -> {
                         if (!gone) {
                             task.run();
@@ -581,6 +595,7 @@ final class SimulatedNode {
 
         @Override
         public void afterOperation(String operation) {
+            cluster.ledger().diskChanged();
             powerLossIfDue();
         }
 

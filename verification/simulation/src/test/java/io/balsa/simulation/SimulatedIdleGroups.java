@@ -1,5 +1,7 @@
 package io.balsa.simulation;
 
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -36,12 +38,18 @@ import java.util.stream.Stream;
  */
 public final class SimulatedIdleGroups {
     private static final List<String> GROUPS = List.of("a", "b", "c");
+    /** The others have none. */
+    private static final String GROUP_WITH_DEADLINE = "c";
+
     private static final int ROUNDS = 5;
     private static final long MILLI = 1_000_000;
     private static final Duration SETTLING = Duration.ofSeconds(20);
 
     /** The longest election timeout, and the delays of messages and threads. */
     private static final long NOTICE_NANOS = 2_050 * MILLI;
+
+    /** A follower's clock counts until the last heartbeat of the leader's host. */
+    private static final long CLOCK_SLACK_NANOS = 250 * MILLI;
 
     private enum Loss {
         CRASH,
@@ -57,6 +65,10 @@ public final class SimulatedIdleGroups {
     private final SplittableRandom random;
     private final Map<NodeId, Host> hosts = new TreeMap<>();
     private final Map<String, Long> acknowledged = new HashMap<>();
+    /** The last entry of the group with a deadline, and how far its stamp is behind the real time. */
+    private long stampedIndex;
+
+    private long clockLagNanos;
     private int lossPercent;
     private long raftMessageNanos;
     private long failoverNanos;
@@ -83,6 +95,9 @@ public final class SimulatedIdleGroups {
             for (int round = 0; round < ROUNDS; round++) {
                 groups.loseALeader();
             }
+            if (groups.hosts.values().stream().allMatch(host -> host.sleeps)) {
+                groups.sleepThroughRecords();
+            }
         } catch (InvariantBroken broken) {
             // The world has the violation.
         }
@@ -106,9 +121,15 @@ public final class SimulatedIdleGroups {
         lossPercent = 0;
         settle();
         String group = GROUPS.get(random.nextInt(GROUPS.size()));
+        if (group.equals(GROUP_WITH_DEADLINE)) {
+            // The losses may have delayed the last entry, from whose arrival the followers count.
+            write(group, null);
+            settle();
+        }
         Replica old = leader(group, null).orElseThrow();
         Host host = old.process.host;
         long lostNanos = world.nowNanos();
+        long lagNanos = clockLagNanos;
         Loss loss = Loss.values()[random.nextInt(Loss.values().length)];
         switch (loss) {
             case CRASH -> host.crash();
@@ -127,6 +148,14 @@ public final class SimulatedIdleGroups {
         world.demand(SETTLING, () -> leader(group, old).isPresent(), "group " + group + " elected no leader");
         failoverNanos += world.nowNanos() - lostNanos;
         write(group, old);
+        // A leader that restarts and wins again has only its log to go by.
+        if (group.equals(GROUP_WITH_DEADLINE)
+                && leader(group, old).orElseThrow().process.host != host
+                && clockLagNanos - lagNanos > world.nowNanos() - lostNanos + CLOCK_SLACK_NANOS) {
+            throw world.fail(
+                    "ttl-late",
+                    "the " + loss + " of a leader extends a TTL by " + (clockLagNanos - lagNanos) / MILLI + " ms");
+        }
         if (!old.process.isGone()) {
             read(group, old);
         }
@@ -138,6 +167,17 @@ public final class SimulatedIdleGroups {
         pass(random.nextInt(5_000));
         host.isCutOff = false;
         host.start();
+    }
+
+    /** A distant deadline costs a sleeping group one entry per minute, which is then all that a restart can lose. */
+    private void sleepThroughRecords() {
+        settle();
+        long before = stampedIndex;
+        pass(120_000);
+        if (stampedIndex - before != 2) {
+            throw world.fail(
+                    "quiet-log", "a sleeping group writes " + (stampedIndex - before) + " entries in two minutes");
+        }
     }
 
     /** Waits until all replicas agree on their leaders, and sleep if they can. */
@@ -363,6 +403,22 @@ public final class SimulatedIdleGroups {
                 throw world.fail("halt", host.id + " of group " + group + " halts: " + cause, cause);
             });
             node.start();
+        }
+
+        @Override
+        public byte[] apply(LogEntry entry) {
+            if (group.equals(GROUP_WITH_DEADLINE) && entry.index() > stampedIndex) {
+                stampedIndex = entry.index();
+                clockLagNanos = world.nowNanos() - entry.timeMillis() * MILLI;
+            } else if (!group.equals(GROUP_WITH_DEADLINE) && entry.type() == EntryType.CLOCK) {
+                throw world.fail("quiet-log", "group " + group + " records the time, but has no deadline");
+            }
+            return super.apply(entry);
+        }
+
+        @Override
+        public long nextDeadlineMillis() {
+            return group.equals(GROUP_WITH_DEADLINE) ? Duration.ofDays(1).toMillis() : NO_DEADLINE;
         }
 
         void observe() {

@@ -2,6 +2,7 @@ package io.balsa.simulation.planted;
 
 import io.balsa.raft.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
+import io.balsa.simulation.SimulatedDeadlines;
 import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
@@ -35,6 +36,7 @@ final class BugSearch {
                 : SimulationOptions.builder().faults(faults).build();
         simulation = seed -> switch (scenario) {
             case CLUSTER -> Simulator.run(seed, options);
+            case DEADLINES -> SimulatedDeadlines.run(seed);
             case RESTORES -> SimulatedRestores.run(seed);
             case STORES -> SimulatedStores.run(seed, faults);
             case PARTITIONS -> SimulatedPartitions.run(seed);

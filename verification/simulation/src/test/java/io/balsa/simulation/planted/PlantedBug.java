@@ -35,6 +35,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
     /** What must be simulated to find a bug. */
     enum Scenario {
         CLUSTER,
+        DEADLINES,
         STORES,
         PARTITIONS,
         GROUPS,
@@ -47,6 +48,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
     }
 
     Scenario scenario() {
+        if (name.startsWith("quiet cluster ")) {
+            return Scenario.DEADLINES;
+        }
         if (name.startsWith("store ")) {
             return Scenario.STORES;
         }

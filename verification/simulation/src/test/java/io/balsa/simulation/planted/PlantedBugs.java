@@ -33,6 +33,7 @@ public final class PlantedBugs {
             "elections",
             "replication",
             "reads",
+            "clock",
             "membership",
             "directories",
             "generations",

@@ -11,8 +11,8 @@ import io.balsa.statemachine.session.Session;
  *   <li>A lock has at most one holder at a time in the cluster, and a lease ends before the next holder gets the lock.
  *   <li>Waiters are served in the order of arrival. Waiters that died or gave up are skipped.
  *   <li>{@link LockLease#token} grows with every grant.
- *   <li>A failover never shortens a TTL. It may extend one by the time without a leader, and by about a second more if the new leader was
- *       down or cut off.
+ *   <li>A failover never shortens a TTL. It may extend one by the time without a leader, and by two election timeouts more (at least
+ *       a second) if the new leader was itself down, paused or lagging.
  *   <li>The locks are available while a majority of the servers is.
  * </ul>
  *

@@ -109,8 +109,14 @@ public final class Vitals {
      * @param elapsedNanos since the last period, which is long ago if the group has slept
      * @param hasQueuedWork whether anything waits for the state's thread
      * @param isHeldBySnapshot whether the log is full until the snapshot that is being written is complete
+     * @param isQuiet whether its entries, if any, carried only the time. These are cheap, so being quick at them proves nothing
      */
-    public record Period(long elapsedNanos, boolean hasQueuedWork, boolean writesSnapshot, boolean isHeldBySnapshot) {}
+    public record Period(
+            long elapsedNanos,
+            boolean hasQueuedWork,
+            boolean writesSnapshot,
+            boolean isHeldBySnapshot,
+            boolean isQuiet) {}
 
     /**
      * Samples the lags. By the driver only.
@@ -128,7 +134,8 @@ public final class Vitals {
         Optional<Part> slower = peers.stream()
                 .flatMap(peer -> slowerPart(peer, busyPercent).stream())
                 .findFirst();
-        idleNanos = ofLog.hadWork() || ofState.hadWork() || callNanos > 0 ? 0 : idleNanos + period.elapsedNanos;
+        boolean hadWork = (ofLog.hadWork() || ofState.hadWork()) && (!period.isQuiet || slower.isPresent());
+        idleNanos = hadWork || callNanos > 0 ? 0 : idleNanos + period.elapsedNanos;
         Measured before = measured;
         double fading = Math.pow(FADING, (double) period.elapsedNanos / PERIOD_NANOS);
         measured = new Measured(

@@ -55,6 +55,10 @@ final class DriverHealth {
     private final FollowerReports followers;
 
     private long submittedSequence;
+    /** The last entry that carries more than the time. */
+    private long workIndex;
+
+    private long periodAppliedIndex;
     private Optional<HealthReport> ofLeader = Optional.empty();
     private volatile long leaderAppliedIndex;
     private long periodNanos;
@@ -93,8 +97,11 @@ final class DriverHealth {
     }
 
     /** Notes an append that waits for the disk. */
-    void submitted(long sequence) {
-        submittedSequence = sequence;
+    void submitted(Ready.Append append) {
+        submittedSequence = append.sequence();
+        if (append.entries().size() != 1 || append.entries().get(0).type() != EntryType.CLOCK) {
+            workIndex = core.lastIndex();
+        }
         observe();
     }
 
@@ -131,8 +138,10 @@ final class DriverHealth {
                         elapsedNanos,
                         applier.hasQueuedWork(),
                         backpressure.writesSnapshot(),
-                        backpressure.isHeldBySnapshot()),
+                        backpressure.isHeldBySnapshot(),
+                        periodAppliedIndex >= workIndex),
                 Stream.concat(ofLeader.stream(), ofFollowers).toList());
+        periodAppliedIndex = applier.lastApplied();
         waitsForFollower = followers.live().stream()
                 .filter(follower -> follower.progress.voter())
                 .flatMap(follower -> follower.report.stream())

@@ -30,7 +30,9 @@ final class LeaderEntries {
     /** A sleeping group wakes up to record the time after this part of the time to its deadline, within the next two bounds. */
     private static final int SLEEPS_PER_DEADLINE = 10;
 
-    private static final int MIN_SLEEP_RECORDS = 10;
+    /** Times the usual interval. A record keeps a group awake for most of such an interval. */
+    private static final int MIN_SLEEP_FACTOR = 10;
+
     private static final long MAX_SLEEP_MILLIS = 60_000;
 
     private final RaftCore core;
@@ -38,19 +40,20 @@ final class LeaderEntries {
     private final Transport transport;
     private final Clock clock;
     private final long recordMillis;
+    private final boolean canSleep;
     private long clockEntryNanos;
     private long addressesNanos;
     private long lastIndex;
     private long recordIndex;
+    private boolean hasWoken;
 
-    /** By the replicated clock, like {@link #nextRecordMillis}. */
+    /** By the replicated clock. */
     private long lastEntryMillis;
 
-    private long nextRecordMillis;
-
     LeaderEntries(RaftDriver.Parts parts, Duration electionTimeout) {
-        // A group needs an election timeout without entries to fall asleep.
+        // So a restart costs a deadline about as much as an election does.
         this.recordMillis = Math.max(MIN_RECORD_MILLIS, 2 * electionTimeout.toMillis());
+        this.canSleep = parts.heartbeats().isPresent();
         this.core = parts.core();
         this.applier = parts.applier();
         this.transport = parts.transport();
@@ -64,33 +67,47 @@ final class LeaderEntries {
             return;
         }
         noteLastEntry();
-        if (core.clockMillis() >= pendingDeadlineMillis()) {
+        long deadline = pendingDeadlineMillis();
+        if (core.clockMillis() >= deadline) {
             proposeDeadline();
-        } else if (core.clockMillis() >= nextRecordMillis) {
+        } else if (core.clockMillis() >= nextRecordMillis(deadline)) {
             recordTime();
+            recordIndex = core.lastIndex();
         }
+        hasWoken = false;
         correctAddressesWhenDue(tickedNanos);
     }
 
-    /** Until a leader must wake up for a clock entry; {@link Long#MAX_VALUE} for never. One that sends heartbeats has turns enough for the others. */
+    /** Until a leader needs a turn for a clock entry; {@link Long#MAX_VALUE} for never. */
     long millisUntilDue() {
         long deadline = pendingDeadlineMillis();
-        if (deadline == StateMachine.NO_DEADLINE) {
-            return Long.MAX_VALUE;
-        }
-        long sleepMillis = Math.min(MAX_SLEEP_MILLIS, (deadline - lastEntryMillis) / SLEEPS_PER_DEADLINE);
-        long wakeMillis = lastEntryMillis + Math.max(sleepMillis, MIN_SLEEP_RECORDS * recordMillis);
-        return (isAllApplied() ? Math.min(deadline, wakeMillis) : deadline) - core.clockMillis();
+        return deadline == StateMachine.NO_DEADLINE
+                ? Long.MAX_VALUE
+                : Math.min(deadline, nextRecordMillis(deadline)) - core.clockMillis();
     }
 
-    /** Writes the time to the log, if a deadline depends on it and no entry is in flight. */
+    /** Notes the end of a sleep. Its cause may be a follower that has restarted, and needs the time. */
+    void wokeUp() {
+        hasWoken = true;
+    }
+
+    /** Writes the time to the log, if a deadline depends on it. */
     void recordTime() {
-        if (core.role() == Role.LEADER && isAllApplied() && applier.nextDeadlineMillis() != StateMachine.NO_DEADLINE) {
-            // Also if the core rejects the entry, as during a transfer: each rejection causes another turn.
-            nextRecordMillis = core.clockMillis() + recordMillis;
+        if (core.role() == Role.LEADER && applier.nextDeadlineMillis() != StateMachine.NO_DEADLINE) {
             proposeClockEntry();
-            recordIndex = core.lastIndex();
         }
+    }
+
+    /** A group that can sleep records rarely even while it is awake. On a busy host, the records of many groups would keep each other awake. */
+    private long nextRecordMillis(long deadline) {
+        if (deadline == StateMachine.NO_DEADLINE || !isAllApplied()) {
+            return Long.MAX_VALUE;
+        }
+        if (!canSleep || hasWoken) {
+            return lastEntryMillis + recordMillis;
+        }
+        long sleepMillis = Math.min(MAX_SLEEP_MILLIS, (deadline - lastEntryMillis) / SLEEPS_PER_DEADLINE);
+        return lastEntryMillis + Math.max(sleepMillis, MIN_SLEEP_FACTOR * recordMillis);
     }
 
     /**
@@ -112,13 +129,14 @@ final class LeaderEntries {
         if (lastIndex != core.lastIndex()) {
             lastIndex = core.lastIndex();
             lastEntryMillis = core.clockMillis();
-            nextRecordMillis = lastEntryMillis + recordMillis;
         }
     }
 
     private void proposeClockEntry() {
         core.step(new Input.Propose(DriverRequests.NO_REQUEST, EntryType.CLOCK, new byte[0]));
-        noteLastEntry();
+        // Also if the core has rejected the entry, as during a transfer, since each rejection causes another turn.
+        lastEntryMillis = core.clockMillis();
+        lastIndex = core.lastIndex();
     }
 
     private void proposeDeadline() {

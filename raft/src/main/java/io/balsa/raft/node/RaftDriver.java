@@ -394,6 +394,7 @@ final class RaftDriver implements Task {
         core.step(tick);
         if (hasSlept) {
             quiescence.countSleep();
+            ownEntries.wokeUp();
         } else if (tick.pausedMillis() > 0) {
             pauses.tell(TimeUnit.MILLISECONDS.toNanos(tick.pausedMillis()));
         }
@@ -526,7 +527,7 @@ final class RaftDriver implements Task {
     }
 
     private void append(Ready.Append append) {
-        health.submitted(append.sequence());
+        health.submitted(append);
         backpressure.appended(append);
         logWriter.submit(append);
     }

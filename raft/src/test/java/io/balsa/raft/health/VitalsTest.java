@@ -35,7 +35,7 @@ class VitalsTest {
         for (long now = 1; now <= 10_000; now++) {
             vitals.state.observe(now, Math.max(0, now - lagMillis), now * MILLI);
             if (now * MILLI % Vitals.PERIOD_NANOS == 0) {
-                vitals.sample(new Vitals.Period(Vitals.PERIOD_NANOS, true, false, false), List.of(peer));
+                vitals.sample(new Vitals.Period(Vitals.PERIOD_NANOS, true, false, false, false), List.of(peer));
             }
         }
     }
@@ -83,13 +83,28 @@ class VitalsTest {
             vitals.state.observe(index, index - 1, index * Vitals.PERIOD_NANOS);
             vitals.state.observe(index, index, index * Vitals.PERIOD_NANOS);
             vitals.sample(
-                    new Vitals.Period(Vitals.PERIOD_NANOS, false, false, false),
+                    new Vitals.Period(Vitals.PERIOD_NANOS, false, false, false, false),
                     List.of(follower.report(index, false, List.of())));
             ofFollower
                     .probe()
                     .compared(
                             followerMillis * MILLI,
                             vitals.report(index, false, List.of()).validation().nanos());
+        }
+        assertThat(vitals.isSlow()).isEqualTo(isSlow);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, false"})
+    void quickEntriesBetweenSlowCommandsSpeakForAMemberUnlessTheyCarryOnlyTheTime(boolean onlyTime, boolean isSlow) {
+        for (int index = 1; index <= 30; index++) {
+            boolean isCommand = index % 3 == 0;
+            long now = index * Vitals.PERIOD_NANOS;
+            vitals.state.observe(index, index - 1, now);
+            vitals.state.observe(index, index, now + (isCommand ? 300 : 1) * MILLI);
+            vitals.sample(
+                    new Vitals.Period(Vitals.PERIOD_NANOS, false, false, false, onlyTime && !isCommand),
+                    List.of(follower(1, 1, false)));
         }
         assertThat(vitals.isSlow()).isEqualTo(isSlow);
     }

@@ -184,7 +184,8 @@ public final class SimulatedDeadlines {
     }
 
     private void restartGracefully(SimulatedNode node) {
-        if (node == awaitLeaderAfter(0)) {
+        // It may win again, while the restarted servers are still connecting to each other.
+        while (node == awaitLeaderAfter(0)) {
             failOver(0, () -> submit(node, new ClientRequest.TransferLeadership(Optional.empty())));
         }
         node.kill();

@@ -97,6 +97,7 @@ public final class SimulatedIdleGroups {
             }
             if (groups.hosts.values().stream().allMatch(host -> host.sleeps)) {
                 groups.sleepThroughRecords();
+                groups.restartFollowersAndLoseTheLeader();
             }
         } catch (InvariantBroken broken) {
             // The world has the violation.
@@ -149,12 +150,8 @@ public final class SimulatedIdleGroups {
         failoverNanos += world.nowNanos() - lostNanos;
         write(group, old);
         // A leader that restarts and wins again has only its log to go by.
-        if (group.equals(GROUP_WITH_DEADLINE)
-                && leader(group, old).orElseThrow().process.host != host
-                && clockLagNanos - lagNanos > world.nowNanos() - lostNanos + CLOCK_SLACK_NANOS) {
-            throw world.fail(
-                    "ttl-late",
-                    "the " + loss + " of a leader extends a TTL by " + (clockLagNanos - lagNanos) / MILLI + " ms");
+        if (group.equals(GROUP_WITH_DEADLINE) && leader(group, old).orElseThrow().process.host != host) {
+            checkClock(lagNanos, lostNanos, loss);
         }
         if (!old.process.isGone()) {
             read(group, old);
@@ -177,6 +174,32 @@ public final class SimulatedIdleGroups {
         if (stampedIndex - before != 2) {
             throw world.fail(
                     "quiet-log", "a sleeping group writes " + (stampedIndex - before) + " entries in two minutes");
+        }
+    }
+
+    /** A restart wakes the leader, which then records the time. */
+    private void restartFollowersAndLoseTheLeader() {
+        long lagNanos = clockLagNanos;
+        Replica old = leader(GROUP_WITH_DEADLINE, null).orElseThrow();
+        for (Host host : hosts.values()) {
+            if (host != old.process.host) {
+                host.crash();
+                host.start();
+                settle();
+            }
+        }
+        long lostNanos = world.nowNanos();
+        old.process.host.crash();
+        world.demand(SETTLING, () -> leader(GROUP_WITH_DEADLINE, old).isPresent(), "no leader was elected");
+        write(GROUP_WITH_DEADLINE, old);
+        checkClock(lagNanos, lostNanos, Loss.CRASH);
+    }
+
+    private void checkClock(long formerLagNanos, long lostNanos, Loss loss) {
+        long extensionNanos = clockLagNanos - formerLagNanos;
+        if (extensionNanos > world.nowNanos() - lostNanos + CLOCK_SLACK_NANOS) {
+            throw world.fail(
+                    "ttl-late", "the " + loss + " of a leader extends a TTL by " + extensionNanos / MILLI + " ms");
         }
     }
 

@@ -115,6 +115,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.4.2</archunit.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <h2.version>2.4.240</h2.version>
     <error-prone.version>2.42.0</error-prone.version>
     <palantir-java-format.version>2.77.0</palantir-java-format.version>

@@ -3,6 +3,7 @@ package io.balsa.lock.fencing;
 import static io.balsa.lock.fencing.TestDatabase.execute;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.backends.DatabaseServer;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,8 @@
-package io.balsa.lock.fencing;
+package io.balsa.backends;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backends.TestServers;
 import io.balsa.raft.assembly.LocalPorts;
 import java.io.File;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A PostgreSQL or MariaDB server. Its shell stops it at the end of its input, so it never outlives this JVM. */
-final class DatabaseServer implements AutoCloseable {
+public final class DatabaseServer implements AutoCloseable {
     private static final String POSTGRES =
             """
             "${1%/*}/initdb" -D data -U balsa -A trust --no-sync --no-locale -E UTF8 || exit
@@ -53,7 +52,7 @@ final class DatabaseServer implements AutoCloseable {
         });
     }
 
-    static DatabaseServer postgres(Path directory) throws IOException {
+    public static DatabaseServer postgres(Path directory) throws IOException {
         // Debian keeps it off the PATH.
         Path program = Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
                 .flatMap(Stream::of)
@@ -71,7 +70,7 @@ final class DatabaseServer implements AutoCloseable {
                 directory, asUser, POSTGRES, program, "jdbc:postgresql://127.0.0.1:PORT/postgres?user=balsa");
     }
 
-    static DatabaseServer mariaDb(Path directory) throws IOException {
+    public static DatabaseServer mariaDb(Path directory) throws IOException {
         return new DatabaseServer(
                 directory,
                 List.of(),
@@ -80,12 +79,16 @@ final class DatabaseServer implements AutoCloseable {
                 "jdbc:mariadb://127.0.0.1:PORT/balsa?user=balsa");
     }
 
+    public String url() {
+        return url;
+    }
+
     /** @param options appended to the URL */
-    Connection connect(String options) throws SQLException {
+    public Connection connect(String options) throws SQLException {
         return DriverManager.getConnection(url + options);
     }
 
-    Connection begin(String options) throws SQLException {
+    public Connection begin(String options) throws SQLException {
         Connection connection = connect(options);
         connection.setAutoCommit(false);
         return connection;

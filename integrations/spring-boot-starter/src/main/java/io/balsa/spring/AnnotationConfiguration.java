@@ -79,8 +79,10 @@ class AnnotationConfiguration {
     static class Entities {
         @Bean
         EntityChecks balsaEntityChecks(
-                ConfigurableListableBeanFactory beans, GuardPostProcessor<LockGuard> balsaLockPostProcessor) {
-            return new EntityChecks(beans, balsaLockPostProcessor);
+                ConfigurableListableBeanFactory beans,
+                GuardPostProcessor<LockGuard> balsaLockPostProcessor,
+                GuardPostProcessor<LeaderGuard> balsaLeaderPostProcessor) {
+            return new EntityChecks(beans, balsaLockPostProcessor, balsaLeaderPostProcessor);
         }
     }
 

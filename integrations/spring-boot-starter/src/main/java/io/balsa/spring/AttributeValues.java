@@ -118,6 +118,11 @@ final class AttributeValues {
         return counts;
     }
 
+    /** @param counted a key from {@link #countElements} */
+    static Object elementOf(List<?> counted) {
+        return ((Element) counted.get(1)).value;
+    }
+
     private final class Element {
         private final Type type;
         private final Object value;

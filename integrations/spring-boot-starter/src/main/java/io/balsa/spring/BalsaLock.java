@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  * <ul>
  *   <li>The lock is acquired after Spring Security's checks and before the method's transaction begins; {@code balsa.advice.order} changes
  *       that. It is released after that transaction, or the caller's, completes. A transaction is rolled back if the lock was lost.
- *   <li>Hibernate entities that were read before the lock are refreshed, or checked when they are written. A stale write fails with an
- *       optimistic locking exception. That includes detached entities, but a copy of an entity needs a {@code @Version}.
+ *   <li>Give JPA entities a {@code @Version}. Without one, a Hibernate entity that another writer has provably changed since it was read is
+ *       refreshed, or its write fails with an optimistic locking exception.
  *   <li>When the lock is lost, the thread is interrupted, and the caller gets a {@link io.balsa.lock.LockLostException}, also if the
  *       method ended in spite of that. {@link CurrentLock#lease} has the fencing token, by which a resource refuses a late write.
  *   <li>A method that returns a {@link java.util.concurrent.CompletableFuture} does not block its caller. It runs on a thread of Balsa once the

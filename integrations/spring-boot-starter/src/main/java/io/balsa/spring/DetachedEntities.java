@@ -2,12 +2,9 @@ package io.balsa.spring;
 
 import io.balsa.raft.logging.Log;
 import jakarta.persistence.EntityManagerFactory;
-import java.lang.ref.Reference;
-import java.lang.ref.ReferenceQueue;
-import java.lang.ref.WeakReference;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -31,10 +28,13 @@ import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails a transaction that merges a stale entity under a lock: one that is detached, or belongs to another thread, and has no version. By itself,
- * a stale value looks like the caller's edit. So this listener remembers the row from which each entity was read, for as long as the entity lives.
+ * a stale value looks like the caller's edit. So this listener remembers the row from which an entity was read, for as long as the entity lives.
+ * Code without a lock pays for that too, so in a large persistence context it is limited to {@link LockedEntityTypes}, and in a huge one it stops.
  */
 final class DetachedEntities
         implements PostLoadEventListener,
@@ -43,26 +43,17 @@ final class DetachedEntities
                 PostDeleteEventListener,
                 MergeEventListener {
     private static final Log LOG = Log.of(DetachedEntities.class);
-    private static final Map<Identity, Origin> ORIGINS = new ConcurrentHashMap<>();
-    private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
+    private static final int MAX_CONTEXT = 100;
+    private static final long MAX_CONTEXT_FOR_LOCKED_TYPES =
+            Runtime.getRuntime().maxMemory() / (16 * 1024);
+    private static final WeakIdentityMap<Object, Origin> ORIGINS = new WeakIdentityMap<>();
+    /** Its return type differs between the versions of Hibernate. */
+    private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
 
-    private static final class Identity extends WeakReference<Object> {
-        private final int hash;
+    private final LockedEntityTypes lockedTypes;
 
-        Identity(Object entity) {
-            super(entity, COLLECTED);
-            hash = System.identityHashCode(entity);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return this == other || (other instanceof Identity identity && !refersTo(null) && identity.refersTo(get()));
-        }
-
-        @Override
-        public int hashCode() {
-            return hash;
-        }
+    private DetachedEntities(LockedEntityTypes lockedTypes) {
+        this.lockedTypes = lockedTypes;
     }
 
     /** What an entity knows of its committed row. It passes between threads with the entity. */
@@ -71,20 +62,34 @@ final class DetachedEntities
         /** Not the id, which may refer to entities. */
         final int idHash;
 
+        final SessionStatements statements;
+
         /** The lock under which it is known to be current, or null. */
         Held readUnder = CurrentLock.innermostLock();
 
+        final long readTime = BulkUpdates.now();
         RowState read;
         Write write;
         /** Its last merge, unless an earlier one has committed. The snapshots of its collections are outdated by that. */
-        Outcome merge;
+        TransactionOutcome merge;
 
+        boolean isInserted;
         boolean isDeleted;
 
-        Origin(EntityPersister persister, Object id, Object[] attributes) {
+        Origin(EntityPersister persister, Object id, Object[] attributes, SessionImplementor session) {
+            this.statements = SessionStatements.of(session);
             this.persister = persister;
             this.idHash = persister.getIdentifierType().getHashCode(id, persister.getFactory());
             this.read = new RowState(persister, attributes);
+        }
+
+        OwnUpdates ownUpdates() {
+            // An update of only some columns says nothing about the others.
+            return OwnUpdates.since(
+                    write != null && write.outcome.isCommitted && EntityRefresh.updatesAllColumns(persister)
+                            ? Math.max(readTime, write.row.time())
+                            : readTime,
+                    statements);
         }
 
         boolean isMerged() {
@@ -93,7 +98,7 @@ final class DetachedEntities
 
         /** Then its row is locked, or has been checked. */
         boolean isWrittenInThisTransaction() {
-            return write != null && !write.outcome.isCommitted && write.outcome == Outcome.current();
+            return write != null && !write.outcome.isCommitted && write.outcome == TransactionOutcome.current();
         }
 
         RowState committed() {
@@ -102,7 +107,7 @@ final class DetachedEntities
 
         /** Its write in the current transaction. */
         Write pending() {
-            if (write == null || write.outcome != Outcome.current()) {
+            if (write == null || write.outcome != TransactionOutcome.current()) {
                 onCommit(new Write(committed()));
             }
             return write;
@@ -115,7 +120,7 @@ final class DetachedEntities
     }
 
     private static final class Write {
-        final Outcome outcome = Outcome.current();
+        final TransactionOutcome outcome = TransactionOutcome.current();
         RowState row;
 
         Write(RowState row) {
@@ -123,65 +128,15 @@ final class DetachedEntities
         }
     }
 
-    /** One per transaction, so that a large one keeps no row alive. */
-    private static final class Outcome implements TransactionSynchronization {
-        static final Outcome UNMANAGED = new Outcome(true);
-
-        volatile boolean isCommitted;
-
-        Outcome(boolean isCommitted) {
-            this.isCommitted = isCommitted;
-        }
-
-        static Outcome current() {
-            if (TransactionSynchronizationManager.getResource(Outcome.class) instanceof Outcome known) {
-                return known;
-            }
-            if (!CallersTransaction.isActive()) {
-                return UNMANAGED;
-            }
-            Outcome outcome = new Outcome(false);
-            TransactionSynchronizationManager.registerSynchronization(outcome);
-            outcome.resume();
-            return outcome;
-        }
-
-        @Override
-        public void resume() {
-            TransactionSynchronizationManager.bindResource(Outcome.class, this);
-        }
-
-        @Override
-        public void suspend() {
-            TransactionSynchronizationManager.unbindResourceIfPossible(Outcome.class);
-        }
-
-        @Override
-        public int getOrder() {
-            // A listener may pass the entity to a locked method.
-            return HIGHEST_PRECEDENCE;
-        }
-
-        @Override
-        public void afterCommit() {
-            isCommitted = true;
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            isCommitted = status == STATUS_COMMITTED;
-            suspend();
-        }
-    }
-
     /** A merged entity knows the row that its managed copy commits, so it can be saved again. */
     private static final class AfterMerge implements MergeEventListener {
         @Override
         public void onMerge(MergeEvent event) {
-            Origin copy = originOf(event.getResult());
             Origin original = originOf(event.getOriginal());
-            if (copy != null && original != null && original != copy) {
-                original.merge = original.isMerged() ? original.merge : Outcome.current();
+            Origin copy =
+                    original == null ? null : originOfManaged(Hibernate.unproxy(event.getResult()), event.getSession());
+            if (copy != null && original != copy) {
+                original.merge = original.isMerged() ? original.merge : TransactionOutcome.current();
                 original.onCommit(copy.pending());
             }
         }
@@ -192,12 +147,12 @@ final class DetachedEntities
         }
     }
 
-    static void install(EntityManagerFactory factory) {
+    static void install(EntityManagerFactory factory, LockedEntityTypes lockedTypes) {
         // A closed factory may reach entities through its application's beans, which would then outlive each restart.
-        ORIGINS.values().removeIf(origin -> origin.persister.getFactory().isClosed());
+        ORIGINS.removeIf(origin -> origin.persister.getFactory().isClosed());
         EventListenerRegistry registry =
                 factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
-        DetachedEntities listener = new DetachedEntities();
+        DetachedEntities listener = new DetachedEntities(lockedTypes);
         try {
             registry.prependListeners(EventType.POST_LOAD, listener);
         } catch (EventListenerRegistrationException installedByAnotherContext) {
@@ -210,29 +165,74 @@ final class DetachedEntities
         registry.appendListeners(EventType.MERGE, new AfterMerge());
     }
 
-    /** Notes the row that an entity has just read or inserted. */
-    static void remember(Object entity, EntityPersister persister, Object id, Object[] attributes) {
-        for (Reference<?> gone = COLLECTED.poll(); gone != null; gone = COLLECTED.poll()) {
-            ORIGINS.remove((Identity) gone);
+    private boolean isWorthRemembering(Object entity, SessionImplementor session) {
+        // Hibernate adds all results of a query before it reports the first.
+        int size = session.getPersistenceContextInternal().getNumberOfManagedEntities();
+        return size <= MAX_CONTEXT || (size <= MAX_CONTEXT_FOR_LOCKED_TYPES && lockedTypes.contains(entity.getClass()));
+    }
+
+    /** Notes the row that an entity has just read or inserted. Null for an entity that needs no check. */
+    private static Origin remember(
+            Object entity, EntityPersister persister, Object id, Object[] attributes, SessionImplementor session) {
+        if (persister.isVersioned()
+                || !persister.isMutable()
+                || entity instanceof Map
+                || id == null
+                || attributes == null) {
+            return null;
         }
-        if (!persister.isVersioned()
-                && persister.isMutable()
-                && !(entity instanceof Map)
-                && id != null
-                && attributes != null) {
-            ORIGINS.put(new Identity(entity), new Origin(persister, id, attributes));
+        Origin origin = new Origin(persister, id, attributes, session);
+        ORIGINS.put(entity, origin);
+        return origin;
+    }
+
+    /** Notes the row with which a lock has refreshed an entity. */
+    static void refreshed(Object entity, Object[] attributes) {
+        Origin origin = originOf(entity);
+        if (origin != null) {
+            origin.read = new RowState(origin.persister, attributes);
+            origin.write = null;
         }
     }
 
+    /** For a managed entity. If its read was not noted, all since its session began. */
+    static OwnUpdates ownUpdates(Object entity, SessionStatements session) {
+        Origin origin = originOf(entity);
+        return origin == null ? OwnUpdates.since(session.start(), session) : origin.ownUpdates();
+    }
+
+    static boolean wasLoaded(Object entity) {
+        Origin origin = originOf(entity);
+        return origin != null && !origin.isInserted;
+    }
+
+    static boolean mayBeRemoved(Object entity) {
+        Origin origin = originOf(entity);
+        return origin == null || origin.isDeleted;
+    }
+
+    private static Origin originOfManaged(Object entity, SessionImplementor session) {
+        Origin origin = originOf(entity);
+        if (origin != null || entity == null) {
+            return origin;
+        }
+        EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+        return entry == null
+                ? null
+                : remember(entity, entry.getPersister(), entry.getId(), entry.getLoadedState(), session);
+    }
+
     private static Origin originOf(Object entity) {
-        return entity != null && Hibernate.isInitialized(entity)
-                ? ORIGINS.get(new Identity(Hibernate.unproxy(entity)))
-                : null;
+        return entity != null && Hibernate.isInitialized(entity) ? ORIGINS.get(Hibernate.unproxy(entity)) : null;
     }
 
     @Override
     public void onPostLoad(PostLoadEvent event) {
         Object entity = event.getEntity();
+        // The application may be refreshing an entity that is remembered.
+        if (!isWorthRemembering(entity, event.getSession()) && ORIGINS.get(entity) == null) {
+            return;
+        }
         // The event has the persister of a proxy, which may be that of a superclass.
         EntityEntry entry = event.getSession().getPersistenceContextInternal().getEntry(entity);
         if (entry != null && !entry.getPersister().isVersioned()) {
@@ -240,14 +240,21 @@ final class DetachedEntities
                     entity,
                     entry.getPersister(),
                     entry.getId(),
-                    entry.getPersister().getValues(entity));
+                    entry.getPersister().getValues(entity),
+                    event.getSession());
         }
     }
 
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        remember(event.getEntity(), event.getPersister(), event.getId(), event.getState());
-        written(event.getEntity(), event.getState());
+        Origin origin = ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event) instanceof SessionImplementor session
+                        && isWorthRemembering(event.getEntity(), session)
+                ? remember(event.getEntity(), event.getPersister(), event.getId(), event.getState(), session)
+                : null;
+        if (origin != null) {
+            origin.isInserted = true;
+            written(event.getEntity(), event.getState());
+        }
     }
 
     @Override
@@ -283,15 +290,21 @@ final class DetachedEntities
     @Override
     public void onMerge(MergeEvent event) {
         Held lock = CallersTransaction.anyLock();
-        Origin origin = lock == null ? null : originOf(event.getOriginal());
+        if (lock == null || !Hibernate.isInitialized(event.getOriginal())) {
+            return;
+        }
+        Object entity = Hibernate.unproxy(event.getOriginal());
+        Origin origin = originOf(entity);
         SessionImplementor session = event.getSession();
+        if (!session.getPersistenceContextInternal().isEntryFor(entity)) {
+            lockedTypes.add(entity.getClass());
+        }
         if (origin == null
                 || origin.readUnder == lock
                 || origin.isWrittenInThisTransaction()
                 || origin.persister.getFactory() != session.getFactory()) {
             return;
         }
-        Object entity = Hibernate.unproxy(event.getOriginal());
         EntityPersister persister = origin.persister;
         Object id = session.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
         // With another id, it is the template of another row.
@@ -301,7 +314,7 @@ final class DetachedEntities
             return;
         }
         Object managed = Hibernate.unproxy(session.find(persister.getMappedClass(), id));
-        Origin stored = originOf(managed);
+        Origin stored = originOfManaged(managed, session);
         if (stored == null) {
             return;
         }
@@ -311,6 +324,16 @@ final class DetachedEntities
                         // Two equal numbers may be two increments.
                         || persister.getValue(entity, i) instanceof Number
                         || RowState.of(persister, entity).differsAt(i, before, session))
+                .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
+                        || !origin.ownUpdates()
+                                .explain(
+                                        persister,
+                                        i,
+                                        origin.committed().valueAt(i),
+                                        before.valueAt(i),
+                                        !RowState.of(persister, entity).differsAt(i, before, session),
+                                        () -> origin.committed().isCommittedAt(i, id, session)))
+                .filter(i -> !origin.statements.computes(persister, i))
                 .boxed()
                 .toList();
         if (!conflicts.isEmpty()) {
@@ -355,18 +378,19 @@ final class DetachedEntities
     /** The indexes of the attributes that an entity has read differently from its managed copy. */
     private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session) {
         Origin origin = originOf(entity);
-        RowState stored = originOf(managed).committed();
+        RowState stored = originOfManaged(managed, session).committed();
         EntityPersister persister = origin.persister;
         Object[] attributes = persister.getValues(entity);
         return IntStream.range(0, attributes.length)
                 .filter(i -> attributes[i] instanceof PersistentCollection<?> collection
-                        ? !origin.isMerged() && isStale(collection, persister.getValue(managed, i), session)
+                        ? !origin.isMerged() && isStale(origin, collection, persister.getValue(managed, i), session)
                         : persister.getPropertyUpdateability()[i]
                                 && origin.committed().differsAt(i, stored, session));
     }
 
     /** Merging the inverse side of an association writes nothing, unless it removes orphans. */
-    private static boolean isStale(PersistentCollection<?> detached, Object managed, SessionImplementor session) {
+    private static boolean isStale(
+            Origin origin, PersistentCollection<?> detached, Object managed, SessionImplementor session) {
         if (!detached.wasInitialized()
                 || detached.getStoredSnapshot() == null
                 || !(managed instanceof PersistentCollection<?> current)) {
@@ -380,8 +404,10 @@ final class DetachedEntities
         }
         current.forceInitialization();
         AttributeValues values = new AttributeValues(session);
-        return !values.countElements(mapping, detached.getStoredSnapshot())
-                .equals(values.countElements(mapping, current.getStoredSnapshot()));
+        return new CollectionChange(mapping, session, origin.statements, origin.ownUpdates())
+                .isStale(
+                        values.countElements(mapping, detached.getStoredSnapshot()),
+                        values.countElements(mapping, current.getStoredSnapshot()));
     }
 
     /**
@@ -414,7 +440,8 @@ final class DetachedEntities
                 RowState written = stored.pending().row;
                 RowState after = row == null ? written : RowState.of(stored.persister, row);
                 for (int i : conflicts) {
-                    if (!before.isMaintainedAt(i, written, after, session) && !read.isCommittedAt(i, id, session)) {
+                    if (!before.isMaintainedAt(i, written, after, session)
+                            && !read.isCommittedAt(i, id, session).orElse(false)) {
                         throw failure(i);
                     }
                 }

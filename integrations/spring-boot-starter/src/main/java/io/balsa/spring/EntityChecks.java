@@ -7,20 +7,37 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ObjectUtils;
 
 /** Installs the checks of stale writes in each JPA provider, if the application has a locked method. Warns about what they can't cover. */
-record EntityChecks(ConfigurableListableBeanFactory beans, GuardPostProcessor<LockGuard> locks)
+record EntityChecks(
+        ConfigurableListableBeanFactory beans,
+        GuardPostProcessor<LockGuard> locks,
+        GuardPostProcessor<LeaderGuard> leaders)
         implements SmartInitializingSingleton {
     private static final Log LOG = Log.of(EntityChecks.class);
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (!locks.appliesToAnyOf(beans)) {
+        var locked = locks.annotatedMethods(beans);
+        // A leader's fence refreshes entities too.
+        if (locked.isEmpty()
+                && leaders.annotatedMethods(beans).values().stream()
+                        .flatMap(methods -> methods.values().stream())
+                        .allMatch(guard -> guard.fence().isEmpty())) {
             return;
         }
+        LockedEntityTypes types = new LockedEntityTypes();
+        locked.forEach((bean, methods) -> methods.keySet().forEach(method -> types.addParameters(method, bean)));
         beans.getBeansOfType(EntityManagerFactory.class, false, true).forEach((name, factory) -> {
             // A mock has no metamodel.
             String provider = ObjectUtils.nullSafeClassName(factory.getMetamodel());
-            if (provider.startsWith("org.hibernate.")) {
-                DetachedEntities.install(factory);
+            boolean isHibernate = provider.startsWith("org.hibernate.");
+            if (isHibernate) {
+                SessionStatements.install(factory);
+            }
+            if (locked.isEmpty()) {
+                return;
+            }
+            if (isHibernate) {
+                DetachedEntities.install(factory, types);
                 return;
             }
             if (provider.startsWith("org.eclipse.persistence.")) {

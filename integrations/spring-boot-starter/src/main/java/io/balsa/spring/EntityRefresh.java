@@ -1,10 +1,13 @@
 package io.balsa.spring;
 
+import io.balsa.spring.TableVisibility.Rows;
 import jakarta.persistence.LockModeType;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -12,6 +15,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.binder.internal.TenantIdBinder;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionEntry;
@@ -20,14 +24,16 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
+import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * A three-way merge of one managed entity with its row. Each attribute has a <i>loaded</i> value, which is Hibernate's snapshot, a
- * <i>current</i> one in the entity, and a <i>stored</i> one in the database. If the stored value differs from the loaded one, it replaces
+ * <i>current</i> one in the entity, and a <i>stored</i> one in the database. If another writer has changed the stored value, it replaces
  * both. If the current one differs too, one of two updates would be lost, so the call fails. All else stays untouched.
  */
 final class EntityRefresh {
@@ -50,6 +56,11 @@ final class EntityRefresh {
     private final Object[] currentState;
     private final Object[] loadedState;
     private final boolean isDirty;
+
+    private TableVisibility visibility;
+    private boolean isCompared;
+    private boolean isInDoubt;
+    private boolean isRefreshed;
 
     /** The entities of a session that have a row and a state, oldest first. Maps, such as the audit rows of Envers, are left out. */
     static Stream<Object> managed(SessionImplementor session, int skipped) {
@@ -97,18 +108,19 @@ final class EntityRefresh {
                                 persister.getPropertyTypes()[i], earlier.currentState[i], currentState[i]));
     }
 
-    private boolean updatesAllColumns() {
+    static boolean updatesAllColumns(EntityPersister persister) {
         return !AnnotatedElementUtils.hasAnnotation(persister.getMappedClass(), DynamicUpdate.class);
     }
 
     private boolean overwrites(String attribute) {
-        int index = Arrays.asList(persister.getPropertyNames()).indexOf(attribute);
-        return persister.getPropertyUpdateability()[index] && updatesAllColumns() && awaitsUpdate();
+        return persister.getPropertyUpdateability()[indexOf(attribute)]
+                && updatesAllColumns(persister)
+                && awaitsUpdate();
     }
 
     /** Whether the current transaction has written the whole row, which no other one can have changed since. */
     boolean isWritten() {
-        return entry.getLockMode() == LockMode.WRITE && updatesAllColumns();
+        return entry.getLockMode() == LockMode.WRITE && updatesAllColumns(persister);
     }
 
     boolean isLocked() {
@@ -133,11 +145,18 @@ final class EntityRefresh {
                 .setParameter("entity", entity)
                 .setLockMode(LockModeType.PESSIMISTIC_WRITE)
                 .getResultList()
-                .forEach(row -> copyFrom(Hibernate.unproxy(row), (SessionImplementor) reader));
+                .forEach(row ->
+                        copyFrom(Hibernate.unproxy(row), (SessionImplementor) reader, new TableVisibility(session)));
+    }
+
+    /** Whether its row was found, and has left no doubt. Otherwise its write has to be checked. */
+    boolean isCurrent() {
+        return isCompared && !isInDoubt;
     }
 
     /** @param row the same entity, as the other session has just read it */
-    void copyFrom(Object row, SessionImplementor reader) {
+    void copyFrom(Object row, SessionImplementor reader, TableVisibility tables) {
+        visibility = tables;
         String[] names = persister.getPropertyNames();
         EntityEntry stored = reader.getPersistenceContextInternal().getEntry(row);
         boolean hasNewVersion = persister.isVersioned()
@@ -146,30 +165,38 @@ final class EntityRefresh {
                 || persister.getEntityMappingType().optimisticLockStyle().isAllOrDirty();
         if (isCheckedByHibernate && (seenBy != SeenBy.SECURITY || isDirty)) {
             // The caller may have compared an ETag, or computed from the old state, so its write must fail.
+            isCompared = true;
+            return;
+        }
+        if (hasNewVersion && isUnreliable(persister, Rows.MAYBE_OTHERS)) {
             return;
         }
         Object[] storedState = snapshot(stored, row);
-        boolean isChanged = false;
-        for (int i = 0; i < names.length; i++) {
+        List<Integer> collectionsLast = IntStream.range(0, names.length)
+                .boxed()
+                .sorted(Comparator.comparing(i -> persister.getPropertyTypes()[i].isCollectionType()))
+                .toList();
+        for (int i : collectionsLast) {
             if (storedState[i] == LazyPropertyInitializer.UNFETCHED_PROPERTY
                     && AttributeValues.isKnown(loadedState[i])) {
                 storedState[i] = ((LazyPropertyInitializer) persister).initializeLazyProperty(names[i], row, reader);
             }
             if (merge(names[i], persister.getPropertyTypes()[i], i, loadedState, currentState, storedState[i])) {
                 persister.setValue(entity, i, currentState[i]);
-                isChanged = true;
+                isRefreshed = true;
             }
         }
+        isCompared = true;
         if (hasNewVersion) {
             LockMode mode = entry.getLockMode();
             entry.postUpdate(entity, entry.getLoadedState(), stored.getVersion());
             entry.setLockMode(mode);
         }
-        if (isChanged) {
-            DetachedEntities.remember(entity, persister, id(), loadedState);
+        if (isRefreshed) {
+            DetachedEntities.refreshed(entity, loadedState);
         }
         // Such callbacks expect the stored state.
-        if (isChanged && !isDirty) {
+        if (isRefreshed && !isDirty) {
             session.getFactory().getEventEngine().getCallbackRegistry().postLoad(entity);
         }
     }
@@ -189,13 +216,30 @@ final class EntityRefresh {
                 && AttributeValues.areEmbeddables(type, current[i], stored)) {
             return mergeEmbeddable(name, (CompositeType) type, i, loaded, current, stored);
         }
-        if (!values.areEqual(type, loaded[i], current[i]) || (seenBy == SeenBy.METHOD && overwrites(name))) {
+        boolean isOverwritten =
+                !values.areEqual(type, loaded[i], current[i]) || (seenBy == SeenBy.METHOD && overwrites(name));
+        if (isUnreliable(persister, Rows.MAYBE_OTHERS)
+                || (stored == null
+                        && type instanceof EntityType association
+                        && isUnreliable(
+                                session.getFactory()
+                                        .getMappingMetamodel()
+                                        .getEntityDescriptor(association.getAssociatedEntityName()),
+                                Rows.SOME))
+                || isExplained(
+                        indexOf(name), loaded[i], stored, values.areEqual(type, current[i], stored), isOverwritten)) {
+            return false;
+        }
+        if (isOverwritten) {
             // Two equal numbers may be two increments. The method may have repeated another holder's work,
             // unless it mirrors its own bulk update, which leaves an action in the queue.
             boolean isSameChange = !(stored instanceof Number)
                     && values.areEqual(type, current[i], stored)
                     && (seenBy != SeenBy.METHOD || session.getActionQueue().hasAfterTransactionActions());
-            if (isSameChange || isWritten() || Rounding.mayBeStoredAs(loaded[i], stored) || isOwnChange(name)) {
+            if (isSameChange
+                    || isWritten()
+                    || Rounding.mayBeStoredAs(loaded[i], stored)
+                    || isUncommitted(indexOf(name)).orElse(false)) {
                 return false;
             }
             throw conflict(name);
@@ -211,9 +255,43 @@ final class EntityRefresh {
         return true;
     }
 
-    private boolean isOwnChange(String attribute) {
-        int index = Arrays.asList(persister.getPropertyNames()).indexOf(attribute);
-        return new RowState(persister, loadedState).isCommittedAt(index, id(), session);
+    private int indexOf(String attribute) {
+        return Arrays.asList(persister.getPropertyNames()).indexOf(attribute);
+    }
+
+    /** At a flush, the application has made the settings of its transaction. */
+    private boolean isUnreliable(EntityPersister type, Rows from) {
+        boolean isUnreliable = seenBy != SeenBy.METHOD
+                && visibility.of(type.getPropertySpaces()).compareTo(from) >= 0;
+        isInDoubt |= isUnreliable;
+        return isUnreliable;
+    }
+
+    /** Whether the caller's own statements may have caused a difference. */
+    private boolean isExplained(
+            int attribute, Object loaded, Object stored, boolean isMirrored, boolean isOverwritten) {
+        return statements().computes(persister, attribute)
+                || ownUpdates(isOverwritten)
+                        .explain(
+                                persister,
+                                attribute,
+                                loaded,
+                                stored,
+                                isMirrored,
+                                () -> isWritten() ? Optional.of(true) : isUncommitted(attribute));
+    }
+
+    private SessionStatements statements() {
+        return SessionStatements.of(session);
+    }
+
+    private OwnUpdates ownUpdates(boolean isOverwritten) {
+        OwnUpdates all = DetachedEntities.ownUpdates(entity, statements());
+        return isOverwritten ? all : all.exceptUnderReleasedLocks();
+    }
+
+    private Optional<Boolean> isUncommitted(int attribute) {
+        return new RowState(persister, loadedState).isCommittedAt(attribute, id(), session);
     }
 
     private boolean awaitsInsert(Object associated) {
@@ -255,11 +333,21 @@ final class EntityRefresh {
         if (seenBy == SeenBy.METHOD && ours.equals(before)) {
             return false;
         }
-        var theirs = values.countElements(mapping, stored);
-        // The caller's own change may be stored already, as the row of a child.
-        if (Stream.concat(before.keySet().stream(), theirs.keySet().stream())
-                .allMatch(element -> Objects.equals(theirs.get(element), before.get(element))
-                        || (mapping.isInverse() && Objects.equals(theirs.get(element), ours.get(element))))) {
+        // With a proven writer, and in the transaction that has read the owner, a policy is no reason for doubt. A
+        // commit resets the lock mode.
+        Rows trusted = isRefreshed && entry.getLockMode() != LockMode.NONE ? Rows.SOME : Rows.ALL;
+        var finding = new CollectionChange(mapping, session, statements(), ownUpdates(!ours.equals(before)))
+                .find(
+                        id(),
+                        before,
+                        ours,
+                        stored,
+                        tables -> visibility.of(tables).compareTo(trusted) <= 0);
+        if (finding == CollectionChange.Finding.NONE) {
+            return false;
+        }
+        if (finding == CollectionChange.Finding.CHECK && seenBy != SeenBy.METHOD) {
+            isInDoubt = true;
             return false;
         }
         if (!ours.equals(before)) {
@@ -273,6 +361,42 @@ final class EntityRefresh {
         loaded[i] = current[i];
         Hibernate.initialize(current[i]);
         return true;
+    }
+
+    /** For a row that the reader has not found: whether another writer has deleted it, if only softly. It may just be hidden. */
+    boolean isDeleted(TableVisibility tables) {
+        visibility = tables;
+        if (isUnreliable(persister, Rows.MAYBE_OTHERS)) {
+            return false;
+        }
+        // This read ignores @SQLRestriction and @TenantId, as an association or a native query may have.
+        Object[] hidden;
+        try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
+            reader.disableFilter(TenantIdBinder.FILTER_NAME);
+            hidden = persister.getDatabaseSnapshot(id(), reader);
+        }
+        Type[] types = persister.getPropertyTypes();
+        for (int i = 0; hidden != null && i < Math.min(hidden.length, types.length); i++) {
+            if (types[i] instanceof BasicType
+                    && persister.getPropertyUpdateability()[i]
+                    && AttributeValues.isKnown(loadedState[i])
+                    && !values.areEqual(types[i], loadedState[i], hidden[i])
+                    && !Rounding.mayBeStoredAs(loadedState[i], hidden[i])
+                    && !isExplained(
+                            i,
+                            loadedState[i],
+                            hidden[i],
+                            values.areEqual(types[i], currentState[i], hidden[i]),
+                            isDirty)) {
+                return true;
+            }
+        }
+        String[] names = persister.getPropertySpaces();
+        return hidden == null
+                && tables.of(names) == Rows.ALL
+                && !statements().mayLoadNatively(persister)
+                && !ownUpdates(isDirty)
+                        .any(sql -> Stream.of(names).anyMatch(table -> sql.updates(table) || sql.deletes(table)));
     }
 
     /** For a deleted row. Once detached, changes of the entity would be ignored, and saving it would insert it again. */

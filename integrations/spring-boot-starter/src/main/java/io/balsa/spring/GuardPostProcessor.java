@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
@@ -75,12 +76,14 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         return processed;
     }
 
-    /** Whether a bean has an annotated method, even one that is not created yet. */
-    boolean appliesToAnyOf(ListableBeanFactory beans) {
+    /** The annotated methods of each bean that has some, even if it is not created yet. */
+    Map<Class<?>, Map<Method, G>> annotatedMethods(ListableBeanFactory beans) {
         return Stream.concat(
                         checked.stream(),
                         Stream.of(beans.getBeanDefinitionNames()).map(name -> beans.getType(name, false)))
-                .anyMatch(this::appliesTo);
+                .filter(this::appliesTo)
+                .distinct()
+                .collect(Collectors.toMap(type -> type, methods::of));
     }
 
     private boolean appliesTo(Class<?> type) {

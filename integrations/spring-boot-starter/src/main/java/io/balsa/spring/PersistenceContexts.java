@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.lock.LockLease;
 import io.balsa.raft.logging.Log;
 import io.balsa.spring.EntityRefresh.SeenBy;
+import jakarta.persistence.EntityNotFoundException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,9 +22,12 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
+import org.hibernate.JDBCException;
 import org.hibernate.Session;
+import org.hibernate.SessionBuilder;
 import org.hibernate.SessionFactory;
 import org.hibernate.Transaction;
+import org.hibernate.UnresolvableObjectException;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -39,7 +43,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * query, and saving one would overwrite the previous holder's update. Loaded only if the application has Hibernate.
  *
  * <p>Clearing or replacing the persistence context would detach the caller's entities. {@code EntityManager.refresh} discards pending
- * changes, and cascades. So a second session reads the rows on the same connection, and {@link EntityRefresh} copies what differs.
+ * changes, and cascades. So a second session reads the rows on the same connection, and {@link EntityRefresh} copies what another
+ * writer has changed. That session can't see all that the application's has seen, so a difference alone proves nothing: see {@link SessionStatements},
+ * {@link OwnUpdates} and {@link TableVisibility}. An entity in doubt stays as it is, and {@link StaleWrites} checks its write.
  */
 final class PersistenceContexts {
     private static final Log LOG = Log.of(PersistenceContexts.class);
@@ -48,6 +54,7 @@ final class PersistenceContexts {
     private static final int MAX_RECENT = 32;
 
     private static final String SIZES = PersistenceContexts.class.getName();
+    private static final String RETRY = SIZES + ".retry";
     private static final Map<EntityPersister, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
 
     private PersistenceContexts() {}
@@ -69,6 +76,13 @@ final class PersistenceContexts {
     static void lockAcquired(LockLease lease, MethodInvocation call) {
         sessions().forEach(session -> StaleWrites.of(session).detectSnapshot());
         refresh(lease, call);
+    }
+
+    /** A transaction manager or an aspect may have made the settings that a read before the method's transaction lacked. */
+    static void retryInTransaction(LockLease lease, MethodInvocation call) {
+        if (((ProxyMethodInvocation) call).getUserAttribute(RETRY) != null && CallersTransaction.isActive()) {
+            refresh(lease, call);
+        }
     }
 
     /** @throws org.springframework.dao.OptimisticLockingFailureException if an entity can't be refreshed without losing an update */
@@ -102,11 +116,15 @@ final class PersistenceContexts {
         // A locking read may have returned a newer row than the transaction's snapshot has.
         entities.removeIf(entity -> writes.readsSnapshot() && entity.isLocked());
         if (!entities.isEmpty()) {
-            inTransactionWithoutFlush(session, () -> {
-                entities.removeIf(entity -> !hasTable(session, entity));
-                merge(session, entities, passed);
-            });
-            entities.forEach(entity -> unrefreshed.remove(entity.entity()));
+            inTransactionWithoutFlush(session, () -> merge(session, entities, passed));
+        }
+        for (EntityRefresh entity : entities) {
+            if (entity.isCurrent()) {
+                unrefreshed.remove(entity.entity());
+            } else if (hasTable(entity.persister())
+                    && session.getPersistenceContextInternal().isEntryFor(entity.entity())) {
+                ((ProxyMethodInvocation) call).setUserAttribute(RETRY, true);
+            }
         }
     }
 
@@ -137,31 +155,48 @@ final class PersistenceContexts {
                 .map(Hibernate::unproxy);
     }
 
-    /** An entity may only map the result of a native query. The mapping does not tell, so each type is tried once. */
-    private static boolean hasTable(SessionImplementor session, EntityRefresh entity) {
-        EntityPersister type = entity.persister();
-        if (!HAS_TABLE.containsKey(type)) {
-            // On PostgreSQL, a failed statement aborts the transaction. JTA permits no savepoint.
-            Savepoint savepoint = session.getJdbcServices().getDialect() instanceof PostgreSQLDialect && !isJta(session)
-                    ? session.doReturningWork(
-                            connection -> connection.getAutoCommit() ? null : connection.setSavepoint())
-                    : null;
-            try (SessionImplementor reader = openReader(session)) {
-                read(reader, type, List.of(entity));
-                HAS_TABLE.put(type, true);
-            } catch (SQLGrammarException e) {
-                LOG.warn(
-                        "{} can't be read by id, so locks do not refresh it: {}", type.getEntityName(), e.getMessage());
-                HAS_TABLE.put(type, false);
-            }
+    /** An entity may only map the result of a native query. The mapping does not tell, so each type is tried. */
+    private static boolean hasTable(EntityPersister type) {
+        return HAS_TABLE.getOrDefault(type, true);
+    }
+
+    /** Reads that the application has not asked for must not fail it, as by a policy that needs a setting. */
+    private static void attempt(SessionImplementor session, EntityPersister type, Runnable reads) {
+        // On PostgreSQL, a failed statement aborts the transaction. JTA permits no savepoint.
+        boolean isPostgres = session.getJdbcServices().getDialect() instanceof PostgreSQLDialect;
+        Savepoint savepoint = isPostgres && !isJta(session)
+                ? session.doReturningWork(connection -> connection.getAutoCommit() ? null : connection.setSavepoint())
+                : null;
+        try {
+            reads.run();
+            HAS_TABLE.put(type, true);
+        } catch (JDBCException | EntityNotFoundException | UnresolvableObjectException e) {
             if (savepoint != null) {
-                session.doWork(connection -> {
-                    connection.rollback(savepoint);
-                    connection.releaseSavepoint(savepoint);
-                });
+                session.doWork(connection -> connection.rollback(savepoint));
+            }
+            if (isRollbackOnly(session) || (e instanceof JDBCException failure && !isAboutStatement(failure))) {
+                throw e;
+            }
+            boolean exists = !(e instanceof SQLGrammarException)
+                    || (savepoint != null
+                            && new TableVisibility(session).existsInAnySchema(type.getPropertySpaces()[0]));
+            if (HAS_TABLE.putIfAbsent(type, exists) == null) {
+                LOG.warn(
+                        "{} can't be read by id, so a lock has not refreshed it: {}",
+                        type.getEntityName(),
+                        e.getMessage());
+            }
+        } finally {
+            if (savepoint != null) {
+                session.doWork(connection -> connection.releaseSavepoint(savepoint));
             }
         }
-        return HAS_TABLE.get(type);
+    }
+
+    /** By the class of the SQLSTATE: invalid data, or an exception that a function has raised. A timeout or a lost connection fails the call. */
+    private static boolean isAboutStatement(JDBCException failure) {
+        return failure instanceof SQLGrammarException
+                || String.valueOf(failure.getSQLState()).matches("(22|42|P0).*");
     }
 
     private static List<?> read(SessionImplementor reader, EntityPersister type, List<EntityRefresh> entities) {
@@ -175,20 +210,22 @@ final class PersistenceContexts {
             return;
         }
         Map<EntityPersister, List<EntityRefresh>> byType = all.stream()
+                .filter(entity -> hasTable(entity.persister()))
                 .collect(Collectors.groupingBy(EntityRefresh::persister, LinkedHashMap::new, Collectors.toList()));
         List<EntityRefresh> deleted = new ArrayList<>();
-        try (SessionImplementor reader = openReader(session)) {
-            byType.forEach((type, entities) -> {
+        TableVisibility visibility = new TableVisibility(session);
+        byType.forEach((type, entities) -> attempt(session, type, () -> {
+            try (SessionImplementor reader = openReader(session)) {
                 List<?> rows = read(reader, type, entities);
                 for (int i = 0; i < rows.size(); i++) {
-                    if (rows.get(i) == null) {
+                    if (rows.get(i) != null) {
+                        entities.get(i).copyFrom(Hibernate.unproxy(rows.get(i)), reader, visibility);
+                    } else if (entities.get(i).isDeleted(visibility)) {
                         deleted.add(entities.get(i));
-                    } else {
-                        entities.get(i).copyFrom(Hibernate.unproxy(rows.get(i)), reader);
                     }
                 }
-            });
-        }
+            }
+        }));
         if (deleted.isEmpty()) {
             return;
         }
@@ -212,17 +249,22 @@ final class PersistenceContexts {
     }
 
     private static List<SessionImplementor> sessions() {
-        List<SessionImplementor> sessions = new ArrayList<>();
         if (TransactionSynchronizationManager.isActualTransactionActive() && !CallersTransaction.isActive()) {
             // The transaction has completed. Its listeners can write only in a new one, which has its own context.
-            return sessions;
+            return List.of();
         }
+        return boundSessions().stream()
+                .filter(session -> !isRollbackOnly(session))
+                .toList();
+    }
+
+    static List<SessionImplementor> boundSessions() {
+        List<SessionImplementor> sessions = new ArrayList<>();
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof EntityManagerHolder holder
                     && holder.getEntityManager().isOpen()
-                    && holder.getEntityManager().getDelegate() instanceof SessionImplementor session
-                    && !isRollbackOnly(session)) {
+                    && holder.getEntityManager().getDelegate() instanceof SessionImplementor session) {
                 sessions.add(session);
             }
         }
@@ -240,14 +282,35 @@ final class PersistenceContexts {
         return asReader(factory.openSession());
     }
 
+    /** Shares only the connection, if it can. A session that shares the transaction would mark it for rollback when a read fails. */
     static SessionImplementor openReader(SessionImplementor session) {
-        return asReader(session.sessionWithOptions().connection().openSession());
+        if (isJta(session) || !session.isTransactionInProgress()) {
+            return openLockingReader(session);
+        }
+        return openReader(
+                session,
+                ((SessionFactory) session.getFactory())
+                        .withOptions()
+                        .tenantIdentifier(session.getTenantIdentifierValue())
+                        .connection(session.getJdbcCoordinator()
+                                .getLogicalConnection()
+                                .getPhysicalConnection()));
+    }
+
+    static SessionImplementor openLockingReader(SessionImplementor session) {
+        return openReader(session, session.sessionWithOptions().connection());
+    }
+
+    private static SessionImplementor openReader(SessionImplementor session, SessionBuilder builder) {
+        return asReader(builder.statementInspector(SessionStatements.applicationsInspector(session.getFactory()))
+                .openSession());
     }
 
     private static SessionImplementor asReader(Session reader) {
         reader.setHibernateFlushMode(FlushMode.MANUAL);
         reader.setCacheMode(CacheMode.IGNORE);
         reader.setFetchBatchSize(BATCH_SIZE);
+        SessionStatements.setFilters((SessionImplementor) reader, Map.of());
         return (SessionImplementor) reader;
     }
 

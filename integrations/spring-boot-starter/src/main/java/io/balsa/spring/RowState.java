@@ -1,10 +1,12 @@
 package io.balsa.spring;
 
+import java.lang.ref.SoftReference;
 import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
@@ -17,12 +19,17 @@ import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
 import org.springframework.beans.BeanUtils;
 
-/** A copy of an entity's attributes, without collections. It refers to no entity or session, so it keeps none alive. Immutable. */
+/**
+ * A copy of an entity's attributes, without collections. It refers to no entity or session, so it keeps none alive. It outlives its entity for a
+ * while, so values that may be large are held softly, and become unknown before the heap is full.
+ */
 final class RowState {
     private static final Object UNKNOWN = new Object();
+    private static final int MAX_SHORT_STRING = 32;
 
     private final EntityPersister persister;
     private final Object[] values;
+    private final long time = BulkUpdates.now();
 
     RowState(EntityPersister persister, Object[] attributes) {
         this.persister = persister;
@@ -60,7 +67,24 @@ final class RowState {
             Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(value);
             return id != null && BeanUtils.isSimpleValueType(id.getClass()) ? id : UNKNOWN;
         }
-        return type.deepCopy(value, persister.getFactory());
+        Object copy = type.deepCopy(value, persister.getFactory());
+        boolean isSmall = copy instanceof CharSequence text
+                ? text.length() <= MAX_SHORT_STRING
+                : copy == null || copy instanceof Number || BeanUtils.isSimpleValueType(copy.getClass());
+        return isSmall ? copy : new SoftReference<>(copy);
+    }
+
+    private static Object resolve(Object value) {
+        return value instanceof SoftReference<?> soft ? Objects.requireNonNullElse(soft.get(), UNKNOWN) : value;
+    }
+
+    Object valueAt(int index) {
+        return resolve(values[index]);
+    }
+
+    /** When the row had this state, in terms of {@link BulkUpdates#now()}. */
+    long time() {
+        return time;
     }
 
     /** Whether an attribute is known to have another value in a later state. */
@@ -68,7 +92,9 @@ final class RowState {
         return differ(persister.getPropertyTypes()[index], values[index], later.values[index], session);
     }
 
-    private static boolean differ(Type type, Object one, Object later, SessionImplementor session) {
+    private static boolean differ(Type type, Object kept, Object keptLater, SessionImplementor session) {
+        Object one = resolve(kept);
+        Object later = resolve(keptLater);
         if (one == UNKNOWN || later == UNKNOWN) {
             return false;
         }
@@ -95,26 +121,26 @@ final class RowState {
 
     /**
      * Whether the committed row still has this attribute. If the session sees another value, that is then from its own
-     * transaction: a bulk update, plain JDBC or a trigger. Only a second connection can tell.
+     * transaction: a bulk update, plain JDBC or a trigger. Only a second connection can tell. Empty if that can't see the row.
      */
-    boolean isCommittedAt(int index, Object id, SessionImplementor session) {
-        if (!CallersTransaction.isActive() || values[index] == UNKNOWN) {
-            return false;
+    Optional<Boolean> isCommittedAt(int index, Object id, SessionImplementor session) {
+        if (!CallersTransaction.isActive() || valueAt(index) == UNKNOWN) {
+            return Optional.empty();
         }
         List<String> database = databaseOf(session);
         SessionBuilder builder = ((SessionFactory) session.getFactory())
                 .withOptions()
                 .tenantIdentifier(session.getTenantIdentifierValue());
-        return StaleEntity.isRefutedBy(() -> {
+        return StaleEntity.readCommitted(() -> {
             try (Session other = builder.openSession()) {
                 other.setCacheMode(CacheMode.IGNORE);
                 other.beginTransaction();
                 try {
                     Object row = Hibernate.unproxy(other.find(persister.getMappedClass(), id));
                     // A data source may route by thread.
-                    return databaseOf(other).equals(database)
-                            && row != null
-                            && !differsAt(index, of(persister, row), (SessionImplementor) other);
+                    return databaseOf(other).equals(database) && row != null
+                            ? !differsAt(index, of(persister, row), (SessionImplementor) other)
+                            : null;
                 } finally {
                     other.getTransaction().rollback();
                 }

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -17,16 +18,21 @@ final class StaleEntity {
 
     private StaleEntity() {}
 
-    /** Reads outside the transaction. The pool may have no connection for that, so the wait is bounded, and the conflict then stands. */
+    /** Without a result, the conflict stands. */
     static boolean isRefutedBy(Callable<Boolean> committedRead) {
+        return readCommitted(committedRead).orElse(false);
+    }
+
+    /** Reads outside the transaction. The pool may have no connection for that, so the wait is bounded. */
+    static Optional<Boolean> readCommitted(Callable<Boolean> committedRead) {
         FutureTask<Boolean> read = new FutureTask<>(committedRead);
         ApplicationThreads.shared().execute(read);
         try {
-            return Uninterrupted.get(read, SECOND_READ_NANOS);
+            return Optional.ofNullable(Uninterrupted.get(read, SECOND_READ_NANOS));
         } catch (ExecutionException | TimeoutException e) {
             read.cancel(false);
             LOG.debug("can't read the committed row of an entity", e);
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -102,7 +102,7 @@ final class StaleWrites implements SessionEventListener {
                 return;
             }
             for (EntityRefresh entity : changed()) {
-                try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
+                try (SessionImplementor reader = PersistenceContexts.openLockingReader(session)) {
                     entity.checkLockedRow(reader);
                 }
             }

@@ -66,7 +66,10 @@ final class TransactionAdvice implements MethodInterceptor {
                 PersistenceContexts.refresh(own.lease(), call);
             }
         } else if (properties.refreshEntities() && guard instanceof LockGuard) {
-            held.ifPresent(lock -> DetachedEntities.confirm(call.getArguments(), lock));
+            held.ifPresent(lock -> {
+                PersistenceContexts.retryInTransaction(lock.lease(), call);
+                DetachedEntities.confirm(call.getArguments(), lock);
+            });
         }
         return call.proceed();
     }

@@ -161,6 +161,22 @@ class DetachedEntitiesTest extends BankTest {
         assertStored(stored -> stored.name + stored.balance, isStale ? "running10" : "done0");
     }
 
+    @Test
+    void aLargeResultIsCopiedOnlyOnceALockedMethodHasMergedItsType() {
+        elsewhere(factory, other -> other.createNativeQuery(
+                        "INSERT INTO Total (owner, week, amount) SELECT -1, X, 0 FROM SYSTEM_RANGE(1, 200)")
+                .executeUpdate());
+        List<Total> totals =
+                view.createQuery("from Total where owner = -1", Total.class).getResultList();
+        assertThat(totals).noneMatch(DetachedEntities::wasLoaded);
+        save(totals.get(0));
+        Total last = view.createQuery("from Total where owner = -1", Total.class)
+                .getResultList()
+                .get(199);
+        elsewhere(factory, other -> other.find(Total.class, new TotalId(-1, last.week)).amount++);
+        assertThatThrownBy(() -> save(last)).hasMessageContaining("newer 'amount'");
+    }
+
     private Bond newBond() {
         Bond bond = new Bond();
         bond.id = id;

@@ -1,0 +1,183 @@
+package io.balsa.spring;
+
+import jakarta.persistence.EntityManagerFactory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.hibernate.Filter;
+import org.hibernate.binder.internal.TenantIdBinder;
+import org.hibernate.boot.internal.SessionFactoryOptionsBuilder;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.internal.FilterImpl;
+import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+
+/**
+ * The distinct statements of one session. A second read proves a change only if it asks what the session has asked, and Hibernate keeps no record
+ * of that. Recording keeps a reference to the text, which is examined only when a lock finds a difference. Thread-safe.
+ */
+final class SessionStatements {
+    private static final int MAX_CHARACTERS = 256 * 1024;
+    /** By session, or by thread until a session that Spring has not bound to it loads an entity. */
+    private static final WeakIdentityMap<Object, SessionStatements> ALL = new WeakIdentityMap<>();
+
+    private final BulkUpdates bulkUpdates = BulkUpdates.ofThread();
+    private final long start = BulkUpdates.now();
+    private final Set<Statement> statements = new HashSet<>();
+    private long characters;
+
+    private record Statement(String sql, Map<String, Map<String, ?>> filters) {}
+
+    private record Recorder(SessionFactoryImplementor factory, StatementInspector next) implements StatementInspector {
+        @Override
+        public String inspect(String sql) {
+            for (SessionImplementor session : PersistenceContexts.boundSessions()) {
+                if (session.getFactory() == factory) {
+                    ALL.getOrCreate(session, SessionStatements::new).add(new Statement(sql, filtersOf(session)));
+                    if (isBulk(sql, session)) {
+                        BulkUpdates.ofThread().add(sql);
+                    }
+                    return next.inspect(sql);
+                }
+            }
+            ALL.getOrCreate(Thread.currentThread(), SessionStatements::new).add(new Statement(sql, Map.of()));
+            return next.inspect(sql);
+        }
+    }
+
+    /** Before {@code executeUpdate}, Hibernate schedules the eviction of caches. An update that returns rows runs as a query. */
+    private static boolean isBulk(String sql, SessionImplementor session) {
+        return !sql.startsWith("select ")
+                && !session.getPersistenceContextInternal().isFlushing()
+                && (session.getActionQueue().hasAfterTransactionActions()
+                        || (!sql.startsWith("insert ") && (sql.contains("returning") || sql.contains("RETURNING"))));
+    }
+
+    static void install(EntityManagerFactory bean) {
+        SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
+        if (factory.getSessionFactoryOptions() instanceof SessionFactoryOptionsBuilder options) {
+            options.applyStatementInspector(new Recorder(factory, applicationsInspector(factory)));
+        }
+    }
+
+    static StatementInspector applicationsInspector(SessionFactoryImplementor factory) {
+        StatementInspector inspector = factory.getSessionFactoryOptions().getStatementInspector();
+        if (inspector instanceof Recorder recorder) {
+            return recorder.next;
+        }
+        return inspector == null ? sql -> sql : inspector;
+    }
+
+    static SessionStatements of(SessionImplementor session) {
+        return ALL.getOrCreate(session, () -> {
+            SessionStatements unbound = ALL.remove(Thread.currentThread());
+            return unbound == null ? new SessionStatements() : unbound;
+        });
+    }
+
+    private synchronized void add(Statement statement) {
+        if (isComplete() && !statements.contains(statement)) {
+            characters += statement.sql.length();
+            if (isComplete()) {
+                statements.add(statement);
+            }
+        }
+    }
+
+    /** Those of the thread that began the session. */
+    BulkUpdates bulkUpdates() {
+        return bulkUpdates;
+    }
+
+    /** In terms of {@link BulkUpdates#now()}. */
+    long start() {
+        return start;
+    }
+
+    synchronized boolean isComplete() {
+        return characters <= MAX_CHARACTERS;
+    }
+
+    synchronized boolean any(Predicate<SqlText> test) {
+        return statements.stream().anyMatch(each -> test.test(new SqlText(each.sql)));
+    }
+
+    boolean mayLoadNatively(EntityPersister type) {
+        return any(sql -> mayLoadNatively(sql, type));
+    }
+
+    private static boolean mayLoadNatively(SqlText sql, EntityPersister type) {
+        return sql.isNativeQuery()
+                && columnsOf(type.getIdentifierMapping()).stream().allMatch(sql::selects);
+    }
+
+    /** Whether a native query may have given an attribute of an entity another value than its column has. */
+    boolean computes(EntityPersister type, int attribute) {
+        return any(sql -> mayLoadNatively(sql, type)
+                && Stream.of(type.getPropertySpaces()).anyMatch(sql::mentions)
+                && columnsOf(type.getAttributeMapping(attribute)).stream().anyMatch(sql::computes));
+    }
+
+    boolean narrows(CollectionPersister collection, Predicate<String> isAlwaysSet) {
+        String key = keyColumns(collection).get(0);
+        return any(sql -> reads(sql, collection) && sql.narrowsFetch(key, isAlwaysSet));
+    }
+
+    /** The filters of each query of a collection's table. */
+    synchronized List<Map<String, Map<String, ?>>> filtersOf(CollectionPersister collection) {
+        return statements.stream()
+                .filter(each -> reads(new SqlText(each.sql), collection))
+                .map(Statement::filters)
+                .distinct()
+                .toList();
+    }
+
+    /** The parameters of each enabled filter, except that of the tenant, which all sessions on a connection share. */
+    static Map<String, Map<String, ?>> filtersOf(SessionImplementor session) {
+        Map<String, Map<String, ?>> filters = new HashMap<>();
+        for (String name : session.getLoadQueryInfluencers().getEnabledFilterNames()) {
+            if (!name.equals(TenantIdBinder.FILTER_NAME)
+                    && session.getLoadQueryInfluencers().getEnabledFilter(name) instanceof FilterImpl filter) {
+                filters.put(name, new HashMap<>(filter.getParameters()));
+            }
+        }
+        return Map.copyOf(filters);
+    }
+
+    static void setFilters(SessionImplementor reader, Map<String, Map<String, ?>> filters) {
+        filtersOf(reader).keySet().forEach(reader::disableFilter);
+        filters.forEach((name, parameters) -> {
+            Filter filter = reader.enableFilter(name);
+            parameters.forEach((parameter, value) -> {
+                if (value instanceof Collection<?> many) {
+                    filter.setParameterList(parameter, many);
+                } else {
+                    filter.setParameter(parameter, value);
+                }
+            });
+        });
+    }
+
+    private static boolean reads(SqlText sql, CollectionPersister collection) {
+        return sql.isQuery() && Stream.of(collection.getCollectionSpaces()).anyMatch(sql::mentions);
+    }
+
+    static List<String> keyColumns(CollectionPersister collection) {
+        return columnsOf(collection.getAttributeMapping().getKeyDescriptor().getKeyPart());
+    }
+
+    static List<String> columnsOf(ModelPart attribute) {
+        List<String> columns = new ArrayList<>();
+        attribute.forEachSelectable((index, column) -> columns.add(column.getSelectionExpression()));
+        return columns;
+    }
+}

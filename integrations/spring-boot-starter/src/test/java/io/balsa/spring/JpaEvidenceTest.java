@@ -1,0 +1,283 @@
+package io.balsa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.persistence.criteria.CriteriaQuery;
+import jakarta.persistence.criteria.Join;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/** The forms of queries and updates after which a difference does, or does not, prove another writer. */
+@Tag("slow")
+class JpaEvidenceTest extends BillingTest {
+    @BeforeEach
+    void createDatabase() {
+        createTables("public");
+        resetRows();
+    }
+
+    private static Customer find() {
+        return entities.find(Customer.class, 1L);
+    }
+
+    /** In upper case, it is native. */
+    private static int bulk(String update) {
+        return unlocked.call(null, () -> (Character.isUpperCase(update.charAt(0))
+                        ? entities.createNativeQuery(update)
+                        : entities.createQuery(update))
+                .executeUpdate());
+    }
+
+    private static Object save(Object entity) {
+        return locked.call(null, () -> entities.merge(entity));
+    }
+
+    private static void assertRejected(Object entity) {
+        assertThatThrownBy(() -> save(entity)).isInstanceOf(OptimisticLockingFailureException.class);
+    }
+
+    private static void assertSameWithoutLock(Function<Unlocked, Object> program) {
+        Object expected = List.of(inRequest(() -> program.apply(unlocked)), rows());
+        resetRows();
+        assertThat(List.of(inRequest(() -> program.apply(locked)), rows())).isEqualTo(expected);
+    }
+
+    /** Each collection has two elements, and gets a third. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            1 | left join fetch c.invoices i where i.amount < 50 order by i.id
+            1 | join fetch c.invoices i left join i.product p where p.price = 1
+            1 | join fetch c.invoices i join i.product p on p.price = 1
+            1 | join fetch c.invoices i where i.product.price = 1
+            1 | join fetch c.invoices i where exists (from Product p where p = i.product and p.price = 1)
+            1 | join fetch c.wishes w where w.price = 1
+            1 | join fetch c.tags t where t = 'a'
+            3 | join fetch c.invoices i where c.id = 1 order by i.amount
+            3 | join fetch c.invoices i join fetch i.product
+            3 | join fetch c.invoices i left join fetch i.product
+            3 | join fetch c.invoices where exists (from Invoice i where i.customer = c and i.paid)
+            3 | join fetch c.invoices join c.wishes w where w.price = 1
+            3 | join fetch c.wishes where c.id = 1
+            3 | join fetch c.tags where c.id = 1
+            """)
+    void onlyAWholeCollectionIsReloaded(int size, String joins) {
+        inRequest(() -> {
+            Customer customer = find();
+            entities.createQuery("select c from Customer c " + joins, Customer.class)
+                    .getResultList();
+            other.execute(
+                    "INSERT INTO invoice VALUES (3, 100, true, 3); INSERT INTO wish VALUES (1, 3); INSERT INTO tag VALUES (1, 'c')");
+            return locked.call(customer, () -> assertThat(
+                            Stream.<Collection<?>>of(customer.invoices, customer.wishes, customer.tags)
+                                    .filter(Hibernate::isInitialized)
+                                    .map(Collection::size))
+                    .containsExactly(size));
+        });
+    }
+
+    @Test
+    void aCriteriaQueryNarrows() {
+        assertSameWithoutLock(service -> {
+            CriteriaQuery<Customer> query = entities.getCriteriaBuilder().createQuery(Customer.class);
+            query.where(((Join<?, ?>) query.from(Customer.class).fetch("invoices")).<Boolean>get("paid"));
+            Customer customer = entities.createQuery(query).getSingleResult();
+            return service.call(customer, customer::due);
+        });
+    }
+
+    @Test
+    void anInnerJoinOnAMissingAssociationNarrows() {
+        assertSameWithoutLock(service -> {
+            other.execute("UPDATE invoice SET product_id = NULL WHERE paid");
+            Customer customer = entities.createQuery(
+                            "from Customer c join fetch c.invoices i join fetch i.product", Customer.class)
+                    .getSingleResult();
+            return service.call(customer, customer::due);
+        });
+    }
+
+    @Test
+    void aNarrowedDetachedCollectionIsSaved() {
+        save(entities.createQuery("from Customer c join fetch c.tags t where t = 'a'", Customer.class)
+                .getSingleResult());
+        assertThat(other.queryForList("SELECT tags FROM tag", String.class)).contains("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM customer WHERE deleted",
+                "SELECT id, tenant, status, deleted, balance + 7 AS balance FROM customer WHERE id = 1",
+                "SELECT c.id, tenant, upper(c.status) status, deleted, balance FROM customer c WHERE id = 1",
+                "SELECT id + 7 AS id, tenant, status, deleted, balance FROM customer WHERE id = 1"
+            })
+    void theResultOfANativeQueryStays(String query) {
+        assertSameWithoutLock(service -> {
+            other.execute("INSERT INTO customer VALUES (2, 0, 'gone', true)");
+            Customer customer =
+                    (Customer) entities.createNativeQuery(query, Customer.class).getSingleResult();
+            return service.call(
+                    customer, () -> List.of(customer.balance, customer.status, entities.contains(customer)));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "delete Customer",
+                "update Customer set deleted = true",
+                "delete Invoice where paid",
+                "update Invoice set deleted = paid",
+                "update Invoice set paid = true",
+                "INSERT INTO invoice VALUES (3, 100, false)",
+                "persist",
+                "hide"
+            })
+    void theCallersOwnWriteChangesNoEntity(String write) {
+        assertSameWithoutLock(service -> {
+            Customer customer = find();
+            Hibernate.initialize(customer.invoices);
+            unlocked.call(null, () -> {
+                switch (write) {
+                    case "persist" -> entities.persist(newInvoice(customer));
+                    case "hide" -> customer.deleted = true;
+                    default -> bulk(write);
+                }
+                return null;
+            });
+            return service.call(
+                    customer,
+                    () -> List.of(
+                            entities.contains(customer),
+                            customer.invoices.stream()
+                                    .map(each -> each.paid)
+                                    .sorted()
+                                    .toList()));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DELETE FROM customer, false",
+        "UPDATE customer SET deleted = true, false",
+        "UPDATE customer SET deleted = true, true"
+    })
+    void anotherWritersDeletionIsFound(String deletion, boolean isNative) {
+        inRequest(() -> {
+            Customer customer = isNative
+                    ? (Customer) entities.createNativeQuery("SELECT * FROM customer", Customer.class)
+                            .getSingleResult()
+                    : find();
+            other.execute(deletion);
+            return assertThatThrownBy(() -> locked.call(customer, () -> customer.balance++))
+                    .hasMessageContaining("its row was deleted");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update Customer c set c.status = 'claimed' where c.id = 1 and c.status = 'new'",
+                "update Customer set balance = balance + 1, status = concat(status, ', claimed')",
+                "UPDATE public.\"customer\"\n  SET \"status\" = NULL\n WHERE id = 1",
+                "WITH due AS (SELECT id FROM customer FOR UPDATE SKIP LOCKED) UPDATE customer c SET status = 'claimed' FROM due WHERE c.id = due.id"
+            })
+    void aClaimedRowIsSavedOnAnotherThread(String claim) {
+        Customer customer = find();
+        bulk(claim);
+        customer.status = "done";
+        CompletableFuture.runAsync(() -> save(customer), task -> new Thread(task).start())
+                .join();
+        assertThat(find().status).isEqualTo("done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status = 'cancelled'", "balance = balance + 1", "balance = 0, status = 'claimed twice'"})
+    void aClaimHidesNoOtherWriter(String change) {
+        Customer customer = find();
+        bulk("update Customer set status = 'claimed', balance = balance + 1");
+        other.execute("UPDATE customer SET " + change);
+        assertRejected(customer);
+    }
+
+    @Test
+    void aClaimMayReturnRows() {
+        Customer customer = find();
+        unlocked.call(null, () -> entities.createNativeQuery("UPDATE customer SET status = 'claimed' RETURNING id")
+                .getResultList());
+        customer.status = "done";
+        save(customer);
+        assertThat(find().status).isEqualTo("done");
+    }
+
+    @Test
+    void aPolicyThatFailsForACollectionDoesNotFailTheCall() {
+        other.execute(
+                "ALTER TABLE invoice ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON invoice USING (current_setting('app.max')::int > amount)");
+        assertSameWithoutLock(service -> {
+            Customer customer = find();
+            unlocked.call(null, () -> {
+                jdbc.execute("SET LOCAL app.max = 50");
+                return customer.due();
+            });
+            return service.call(customer, () -> customer.balance += customer.due());
+        });
+    }
+
+    @Test
+    void aClaimBeforeTheReadOrWithARollbackExplainsNothing() {
+        String claim = "update Customer set status = upper(status)";
+        bulk(claim);
+        Customer customer = find();
+        assertThatThrownBy(() -> unlocked.call(null, () -> {
+                    bulk(claim);
+                    throw new IllegalStateException();
+                }))
+                .isInstanceOf(IllegalStateException.class);
+        other.execute("UPDATE customer SET status = 'cancelled'");
+        assertRejected(customer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpdateOfAnotherRowUnderAnEarlierLockOrInThisTransactionHidesNothing(boolean isOneTransaction) {
+        String update = "update Customer set status = 'done' where id = 2";
+        inRequest(() -> {
+            Customer customer = find();
+            if (!isOneTransaction) {
+                locked.call(null, () -> bulk(update));
+            }
+            other.execute("UPDATE customer SET status = 'done'");
+            return unlocked.call(null, () -> {
+                if (isOneTransaction) {
+                    bulk(update);
+                }
+                return locked.call(customer, () -> assertThat(customer.status).isEqualTo("done"));
+            });
+        });
+    }
+
+    @Test
+    void aLargeResultIsCheckedIfAParameterLeadsToItsType() {
+        other.execute("INSERT INTO product SELECT generate_series(4, 2000), 0");
+        List<Product> products =
+                entities.createQuery("from Product", Product.class).getResultList();
+        other.execute("UPDATE product SET price = 7");
+        assertRejected(products.get(1999));
+    }
+}

@@ -2,8 +2,10 @@ package io.balsa.spring;
 
 import io.balsa.spring.TableVisibility.Rows;
 import jakarta.persistence.LockModeType;
+import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -237,6 +239,7 @@ final class EntityRefresh {
                     && values.areEqual(type, current[i], stored)
                     && (seenBy != SeenBy.METHOD || session.getActionQueue().hasAfterTransactionActions());
             if (isSameChange
+                    || (values.areEqual(type, loaded[i], current[i]) && mayBeOwnTimestamp(stored))
                     || isWritten()
                     || Rounding.mayBeStoredAs(loaded[i], stored)
                     || isUncommitted(indexOf(name)).orElse(false)) {
@@ -279,6 +282,15 @@ final class EntityRefresh {
                                 stored,
                                 isMirrored,
                                 () -> isWritten() ? Optional.of(true) : isUncommitted(attribute));
+    }
+
+    /** A row that only the method can see was not refreshed, so it lacks the time that a trigger has set at the session's last write. */
+    private boolean mayBeOwnTimestamp(Object stored) {
+        String[] tables = persister.getPropertySpaces();
+        return (stored instanceof Temporal || stored instanceof Date)
+                && visibility.of(tables) != Rows.ALL
+                && statements()
+                        .any(sql -> Stream.of(tables).anyMatch(table -> sql.updates(table) || sql.inserts(table)));
     }
 
     private SessionStatements statements() {

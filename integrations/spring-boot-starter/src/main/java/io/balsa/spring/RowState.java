@@ -138,7 +138,7 @@ final class RowState {
                 try {
                     Object row = Hibernate.unproxy(other.find(persister.getMappedClass(), id));
                     // A data source may route by thread.
-                    return databaseOf(other).equals(database) && row != null
+                    return (databaseOf(other).equals(database) && row != null)
                             ? !differsAt(index, of(persister, row), (SessionImplementor) other)
                             : null;
                 } finally {

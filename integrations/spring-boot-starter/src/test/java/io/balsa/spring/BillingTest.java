@@ -18,6 +18,7 @@ import jakarta.persistence.OneToMany;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,7 @@ abstract class BillingTest extends OneNodeTest {
 
         int balance;
         String status;
+        Instant modified;
         boolean deleted;
 
         @OneToMany(mappedBy = "customer", cascade = CascadeType.ALL)
@@ -222,7 +224,8 @@ abstract class BillingTest extends OneNodeTest {
         other.execute(
                 """
                 DROP SCHEMA IF EXISTS ours, %1$s CASCADE; CREATE SCHEMA %1$s; SET search_path = %1$s;
-                CREATE TABLE customer (id bigint PRIMARY KEY, balance int, status text, deleted bool DEFAULT false, tenant text DEFAULT 'ours');
+                CREATE TABLE customer (id bigint PRIMARY KEY, balance int, status text, deleted bool DEFAULT false, tenant text DEFAULT 'ours',
+                    modified timestamptz);
                 CREATE TABLE invoice (id bigint PRIMARY KEY, amount int, paid bool, product_id bigint DEFAULT 1, customer_id bigint DEFAULT 1,
                     deleted bool DEFAULT false, tenant text DEFAULT 'ours');
                 CREATE TABLE product AS SELECT id, id AS price FROM generate_series(1, 3) id;

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,9 +123,9 @@ class JpaEvidenceTest extends BillingTest {
     @ValueSource(
             strings = {
                 "SELECT * FROM customer WHERE deleted",
-                "SELECT id, tenant, status, deleted, balance + 7 AS balance FROM customer WHERE id = 1",
-                "SELECT c.id, tenant, upper(c.status) status, deleted, balance FROM customer c WHERE id = 1",
-                "SELECT id + 7 AS id, tenant, status, deleted, balance FROM customer WHERE id = 1"
+                "SELECT id, tenant, modified, status, deleted, balance + 7 AS balance FROM customer WHERE id = 1",
+                "SELECT c.id, tenant, modified, upper(c.status) status, deleted, balance FROM customer c WHERE id = 1",
+                "SELECT id + 7 AS id, tenant, modified, status, deleted, balance FROM customer WHERE id = 1"
             })
     void theResultOfANativeQueryStays(String query) {
         assertSameWithoutLock(service -> {
@@ -237,6 +238,33 @@ class JpaEvidenceTest extends BillingTest {
             });
             return service.call(customer, () -> customer.balance += customer.due());
         });
+    }
+
+    @Test
+    void tenDepositsUnderAPolicyAndATriggerAddUp() {
+        other.execute(
+                """
+                ALTER TABLE customer ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON customer USING (tenant = current_setting('app.tenant', true));
+                CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.modified = to_timestamp(60 * NEW.balance); RETURN NEW; END';
+                CREATE TRIGGER touch BEFORE UPDATE ON customer FOR EACH ROW EXECUTE FUNCTION touch()""");
+        Runnable setTenant = () -> jdbc.execute("SET LOCAL app.tenant = ours");
+        inRequest(() -> {
+            Customer customer = unlocked.call(null, () -> {
+                setTenant.run();
+                return find();
+            });
+            Supplier<Integer> deposit = () -> {
+                setTenant.run();
+                return customer.balance++;
+            };
+            for (int i = 0; i < 10; i++) {
+                locked.call(null, deposit);
+            }
+            other.execute("UPDATE customer SET balance = balance + 100");
+            return assertThatThrownBy(() -> locked.call(null, deposit)).hasMessageContaining("newer 'balance'");
+        });
+        assertThat(other.queryForObject("SELECT balance FROM customer", Integer.class))
+                .isEqualTo(110);
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.GroupFiles;
+import io.balsa.raft.storage.ReplacedReplicas;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -63,6 +64,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     private final GroupsHost groups;
     private final NettyGroupTransports transports;
     private final Optional<GroupFiles> files;
+    private final Optional<ReplacedReplicas> replaced;
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
     private final Semaphore queue = new Semaphore(MAX_QUEUED_MESSAGES);
@@ -82,6 +84,8 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         this.groups = groups;
         this.transports = transports;
         this.files = files;
+        this.replaced = files.map(there -> new ReplacedReplicas(
+                description.settings.dataDirectory().orElseThrow(), there.logs(), description.settings.encryption));
         this.disk = HexFormat.of().formatHex(identity.storeId());
         Optional<Roster> roster = Optional.empty();
         boolean joins = description.settings.joining
@@ -112,7 +116,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
                 1, DaemonThreads.named("balsa-catalog-" + self), new ThreadPoolExecutor.DiscardPolicy());
         workers = Executors.newCachedThreadPool(DaemonThreads.named("balsa-replicas-" + self));
         restores =
-                files.map(there -> new HostRestores(description.settings, there, catalog, calls, this, this::execute));
+                files.map(there -> new HostRestores(description.settings, there, catalog, calls, this, groups::prepareTrial, this::execute));
     }
 
     // The ticks run until this object is closed.
@@ -285,6 +289,38 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
             LOG.info("node {} has erased its replica of group '{}'", self, group);
             return null;
         });
+    }
+
+    @Override
+    public CompletableFuture<?> setAside(String group) {
+        return async(() -> {
+            replaced.ifPresent(kept -> kept.add(group));
+            files.ifPresent(there -> there.erase(group));
+            return null;
+        });
+    }
+
+    @Override
+    public boolean hasSetAside(String group) {
+        return replaced.filter(kept -> kept.has(group)).isPresent();
+    }
+
+    @Override
+    public CompletableFuture<?> eraseSetAside(String group) {
+        return async(() -> {
+            replaced.ifPresent(kept -> kept.erase(group));
+            return null;
+        });
+    }
+
+    @Override
+    public Optional<String> startFailure(String group) {
+        return groups.startFailure(group);
+    }
+
+    @Override
+    public List<String> restoreProblems() {
+        return restores.map(HostRestores::problems).orElse(List.of());
     }
 
     /** After {@link #close} the result never completes, and the next start takes the step. */

@@ -11,11 +11,15 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.verify.GroupMarkers;
 import io.balsa.raft.verify.LocalReplica;
 import io.balsa.raft.verify.Verifier;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -80,6 +84,14 @@ final class GroupAssembly<M> {
         this.machine = new GroupMachine(name, description, replica, reads, leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
+    }
+
+    /** Loads the state from its latest snapshot, as a node's start does, and closes it. No node may use it afterwards. */
+    void load(LogStorage log, SnapshotStorage snapshots) throws IOException {
+        try (SnapshotStorage opened = machine.open(log, snapshots);
+                InputStream state = opened.read(opened.latest().orElseThrow())) {
+            machine.restore(state);
+        }
     }
 
     /** Fails the calls in flight, and all later ones. */

@@ -20,12 +20,14 @@ import io.balsa.raft.catalog.HostCalls;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Incarnation;
+import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
@@ -37,6 +39,8 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.KnownMembers;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
@@ -46,12 +50,15 @@ import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.SharedGroupLogs;
 import io.balsa.raft.storage.StateKind;
 import io.balsa.raft.threads.TaskRunner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -211,6 +218,7 @@ final class GroupsHost implements AutoCloseable {
             forEach(replicas, MAX_STARTING, Long.MAX_VALUE, this::startAutomatically);
             transports.connect();
         }
+        driver.restores.ifPresent(HostRestores::resume);
         if (balancesLeaders) {
             balance.begin();
             port.eachSecond(balance::round);
@@ -324,12 +332,7 @@ final class GroupsHost implements AutoCloseable {
             return;
         }
         try {
-            GroupSetup setup =
-                    new GroupSetup(group, entry.get().incarnation().givenProperties(), description, directoryOf(group));
-            eachGroup.get().accept(setup);
-            if (setup.newReplica == null) {
-                throw new IllegalStateException("eachGroup(…) has given it no state");
-            }
+            GroupSetup setup = setUp(group, entry.get().incarnation(), directoryOf(group));
             start(group, setup.newReplica.get(), setup.options, setup.onStart);
         } catch (RuntimeException | LinkageError | AssertionError failure) {
             if (!isClosed
@@ -344,6 +347,61 @@ final class GroupsHost implements AutoCloseable {
                         description.nameOf(group),
                         failure);
             }
+        }
+    }
+
+    private GroupSetup setUp(String group, Incarnation incarnation, Optional<Path> directory) {
+        GroupSetup setup = new GroupSetup(group, incarnation.givenProperties(), description, directory);
+        eachGroup.orElseThrow().accept(setup);
+        if (setup.newReplica == null) {
+            throw new IllegalStateException("eachGroup(…) has given it no state");
+        }
+        return setup;
+    }
+
+    Optional<String> startFailure(String group) {
+        return Optional.ofNullable(failures.get(group)).map(Throwable::toString);
+    }
+
+    /** The replicas that have failed to start, or have halted. */
+    List<String> failedReplicas() {
+        Map<String, String> failed = new TreeMap<>();
+        failures.forEach((group, why) -> failed.put(group, description.nameOf(group) + " has failed to start: " + why));
+        groups.forEach((group, member) -> member.started()
+                .map(started -> started.node().halted())
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .map(halted -> halted.handle((never, why) -> why).join())
+                .ifPresent(why -> failed.put(group, description.nameOf(group) + " has halted: " + why.getMessage())));
+        return List.copyOf(failed.values());
+    }
+
+    /** See {@link HostRestores.Trial}. The replica stops, since an application need not support two states of a group at once. */
+    Runnable prepareTrial(String group, Restore order, Path directory) {
+        if (eachGroup.isEmpty()) {
+            // The state is unknown until the application starts the group.
+            return () -> {};
+        }
+        GroupSetup setup = setUp(group, order.wanted(), Optional.of(directory));
+        description.checkedOptions(defaults(), setup.options);
+        Replica<?> replica = UsedStates.start(setup.newReplica.get(), unused -> unused);
+        if (groups.containsKey(group)) {
+            retire(group);
+        }
+        return () -> load(group, order.wanted().initial().voters().get(0), directory, replica);
+    }
+
+    private void load(String group, NodeId id, Path path, Replica<?> replica) {
+        try (OpenParts own = new OpenParts(description.nameOf(group))) {
+            DataDirectory directory = own.keep("data directory", DataDirectory.openOfGroup(path, settings.clusterId, id));
+            SnapshotStorage snapshots = own.keep("snapshots", directory.useKeys(settings.encryption).openSnapshots());
+            if (snapshots.latest().isEmpty()) {
+                throw new StorageException(path + " has no intact snapshot");
+            }
+            LogStorage log = new MemoryLogStorage();
+            replica.kindIn(Optional.of(path)).check(path, log, snapshots);
+            new GroupAssembly<>(description, id, Optional.empty(), port, group, replica, own).load(log, snapshots);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -562,6 +620,7 @@ final class GroupsHost implements AutoCloseable {
         isClosed = true;
         balance.close();
         backups.close();
+        driver.restores.ifPresent(HostRestores::close);
         RaftGroup.closeUninterrupted(() -> {
             endAll();
             driver.close();

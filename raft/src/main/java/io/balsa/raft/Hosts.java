@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Adds, drains, replaces and removes the hosts of {@link RaftGroups}, while the others keep running. Thread-safe.
@@ -41,11 +42,11 @@ public final class Hosts {
     }
 
     /**
-     * The hosts that are down or have lost their data, and the groups that lack a voter for that reason, as this host sees them. The texts are
-     * for people. May wait for the disk.
+     * The hosts that are down or have lost their data, and the groups that lack a voter for that reason, as this host sees them. Also the
+     * groups whose restore has not finished, and this host's failed restores and replicas. The texts are for people. May wait for the disk.
      */
     public List<String> problems() {
-        return HostsView.of(own.catalog()).problems();
+        return Stream.concat(HostsView.of(own.catalog()).problems().stream(), own.failedReplicas().stream()).toList();
     }
 
     /**

@@ -188,12 +188,16 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
-     * <b>Deletes a group on all hosts,</b> if it exists, and starts it on this one from a backup, with its current properties. Its former hosts
-     * then get replicas again. It needs what {@link #delete} needs, and deletes nothing before the backup is verified and unpacked.
+     * <b>Replaces a group on all hosts,</b> if it exists, by one that starts on this host from a backup, with its current properties. Its former
+     * hosts then get replicas again. It needs what {@link #delete} needs.
      *
-     * @param backup unencrypted, or encrypted with a key of this host
-     * @return completes when the restored replica runs. The timeout does not cover the unpacking. After an {@link
-     *     io.balsa.raft.client.OutcomeUnknownException} this host continues by itself, and logs the outcome; a second call would restore again
+     * <p>First this host stops its own replica, and opens the backup with a state from {@link Builder#eachGroup}. If that fails, the replica
+     * restarts, and the group is unchanged. Otherwise each host moves its replica to {@code replaced/group-NAME/latest} in its data directory.
+     *
+     * @param backup a backup of any group, or such a directory, to undo a restore. Unencrypted, or encrypted with a key of this host
+     * @return completes when the restored replica runs. The timeout does not cover the unpacking. After a timeout, which is an {@link
+     *     io.balsa.raft.client.OutcomeUnknownException}, this host continues by itself until a second call cancels that and restores again. {@link
+     *     Hosts#problems} reports a restore that is overdue or has failed
      * @throws IllegalStateException if this host has no data directory, or lacks {@link Builder#eachGroup}
      */
     public CompletableFuture<Void> restore(String group, Path backup) {
@@ -266,7 +270,7 @@ public final class RaftGroups implements AutoCloseable {
          * it or moves to it. It also erases a replica that was removed from its group.
          *
          * @param setup gives a replica its state and its options, such as {@code group -> group.state(Prices::new)}. It is called before each start,
-         *     for several groups at the same time. If it throws, only that replica fails
+         *     and to try the data of a {@linkplain RaftGroups#restore restore}, for several groups at the same time. If it throws, only that replica fails
          */
         public Builder eachGroup(Consumer<GroupSetup> setup) {
             eachGroup = Optional.of(setup);

@@ -13,6 +13,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
+import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.DirectoryOfNewCluster;
@@ -20,9 +21,13 @@ import io.balsa.raft.storage.FormerGroup;
 import io.balsa.raft.storage.GenerationStart;
 import io.balsa.raft.storage.GroupBackup;
 import io.balsa.raft.storage.GroupFiles;
+import io.balsa.raft.storage.ReplacedReplicas;
 import io.balsa.raft.storage.StoppedGroup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,16 +41,76 @@ import java.util.function.Supplier;
 public final class HostRestores {
     private static final Log LOG = Log.of(HostRestores.class);
 
+    /** Tries restored data with the application's state. */
+    public interface Trial {
+        /** Stops this host's replica. Returns the action that opens and closes the data; it throws if it can't, and may be interrupted. */
+        Runnable prepare(String group, Restore order, Path directory);
+    }
+
     private final NodeSettings settings;
+    private final Path data;
     private final GroupFiles files;
     private final GroupCatalog catalog;
     private final CatalogCalls calls;
     private final CatalogHost host;
+    private final Trial trial;
     private final Executor workers;
-    private final Map<String, Restore> orders = new ConcurrentHashMap<>();
+    private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
 
-    /** The groups that have an order, or whose data is being staged. */
-    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    /** The groups whose data is being staged. */
+    private final Set<String> staging = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isClosed;
+
+    /** An order in flight. */
+    private static final class Attempt {
+        final Restore order;
+
+        /** Whether a call has staged the data. The source of an order that was found on disk may be gone. */
+        final boolean hasCaller;
+
+        final CompletableFuture<Void> result;
+
+        /** What it waits for, once it has timed out. */
+        volatile Optional<String> delay = Optional.empty();
+
+        private Thread opener;
+        private boolean isCancelled;
+
+        Attempt(Restore order, boolean hasCaller, CompletableFuture<Void> result) {
+            this.order = order;
+            this.hasCaller = hasCaller;
+            this.result = result;
+        }
+
+        void open(Runnable action) {
+            synchronized (this) {
+                if (isCancelled) {
+                    throw new IllegalStateException("the restore was cancelled");
+                }
+                opener = Thread.currentThread();
+            }
+            try {
+                action.run();
+            } finally {
+                synchronized (this) {
+                    opener = null;
+                    Thread.interrupted();
+                }
+            }
+        }
+
+        synchronized boolean isOpening() {
+            return opener != null;
+        }
+
+        synchronized void cancelTrial() {
+            isCancelled = true;
+            if (opener != null) {
+                opener.interrupt();
+            }
+        }
+    }
 
     public HostRestores(
             NodeSettings settings,
@@ -53,19 +118,21 @@ public final class HostRestores {
             GroupCatalog catalog,
             CatalogCalls calls,
             CatalogHost host,
+            Trial trial,
             Executor workers) {
         this.settings = settings;
+        this.data = settings.dataDirectory().orElseThrow();
         this.files = files;
         this.catalog = catalog;
         this.calls = calls;
         this.host = host;
+        this.trial = trial;
         this.workers = workers;
         files.restores().forEach((group, bytes) -> {
             Restore order = Restore.decode(bytes);
             if (files.hasRestored(group)
                     || catalog.replica(group).filter(order::isFor).isPresent()) {
-                inFlight.add(group);
-                carryOut(group, order, new CompletableFuture<>());
+                attempts.put(group, new Attempt(order, false, new CompletableFuture<>()));
             } else {
                 // The operator has deleted the data.
                 files.forgetRestore(group);
@@ -74,20 +141,51 @@ public final class HostRestores {
     }
 
     public boolean hasOrders() {
-        return !orders.isEmpty();
+        return !attempts.isEmpty();
     }
 
-    /** Puts the data of a restored group in place, if this replica is its first. */
+    /** Carries out the orders on disk. Call it once the replicas have started, so that none starts during a trial. */
+    public void resume() {
+        Map.copyOf(attempts).forEach(this::carryOut);
+    }
+
+    /**
+     * Puts the data of a restored group in place, if this replica is its first.
+     *
+     * @throws StorageException if that data is gone, since the group would start empty
+     */
     public void prepare(String group, CatalogEntry entry) {
-        Restore order = orders.get(group);
-        if (order != null && order.isFor(entry)) {
+        Attempt attempt = attempts.get(group);
+        if (attempt != null && attempt.order.isFor(entry)) {
             files.useRestored(group);
+        }
+        if (Restore.isFirstReplica(entry) && !Files.exists(files.directoryOf(group)) && !files.logs().has(group)) {
+            throw new StorageException("the restore of group '" + group + "' was cancelled; restore it again");
         }
     }
 
+    /** The restores that are overdue, and those that have failed since their group was last restored or deleted. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        attempts.values().forEach(attempt -> attempt.delay.ifPresent(problems::add));
+        files.restoreFailures().forEach((group, lines) -> {
+            if (lines.get(0).equals(Long.toString(catalog.revisionOf(group)))) {
+                problems.add("host " + settings.id + ": " + lines.get(1) + ". To clear this, restore the group again, or delete "
+                        + GroupFiles.restoredIn(data, group));
+            }
+        });
+        return problems;
+    }
+
+    /** @param file a backup, or a directory of {@link ReplacedReplicas} */
     public CompletableFuture<Void> restore(String group, Path file) {
         return replace(group, () -> {
             try {
+                if (Files.isDirectory(file)) {
+                    try (StoppedGroup former = ReplacedReplicas.open(file, settings.encryption)) {
+                        return stage(group, former);
+                    }
+                }
                 BackupFile backup = BackupFile.open(file, settings.encryption);
                 if (backup.origin().group().isEmpty()) {
                     throw new IllegalArgumentException(file + " is no backup of a group of RaftGroups");
@@ -120,16 +218,21 @@ public final class HostRestores {
         });
     }
 
-    private CompletableFuture<Void> replace(String group, Supplier<Restore> staging) {
-        if (!inFlight.add(group)) {
-            return CompletableFuture.failedFuture(
-                    new NotAppliedException("group '" + group + "' is being restored already"));
+    private CompletableFuture<Void> replace(String group, Supplier<Restore> stage) {
+        synchronized (catalog) {
+            Attempt earlier = attempts.get(group);
+            if ((earlier != null && !isStuck(group, earlier)) || !staging.add(group)) {
+                return CompletableFuture.failedFuture(
+                        new NotAppliedException("group '" + group + "' is being restored already"));
+            } else if (earlier != null && earlier.isOpening()) {
+                calls.cancelRestore(group);
+            }
         }
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<?> unused = calls.checkRestore(group)
-                .thenRunAsync(() -> carryOut(group, staging.get(), result), workers)
+                .thenRunAsync(() -> carryOut(group, new Attempt(stage.get(), true, result)), workers)
                 .exceptionally(wrapped -> {
-                    inFlight.remove(group);
+                    staging.remove(group);
                     Throwable failure = wrapped.getCause();
                     result.completeExceptionally(
                             failure instanceof NotAppliedException
@@ -141,17 +244,25 @@ public final class HostRestores {
         return result;
     }
 
+    private boolean isStuck(String group, Attempt attempt) {
+        return attempt.delay.isPresent()
+                || (host.startFailure(group).isPresent()
+                        && catalog.replica(group).filter(attempt.order::isFor).isPresent());
+    }
+
     private Restore stage(String group, FormerGroup former) {
-        Path data = settings.dataDirectory().orElseThrow();
         Path target = GroupFiles.restoredIn(data, group);
         NodeId member = catalog.roster().idOf(settings.id);
         Configuration alone =
                 Configuration.of(Map.of(member, host.addressOf(settings.id).orElseThrow()));
+        Optional<byte[]> unfinished = GroupFiles.restoreIn(data, group);
+        if (!calls.cancelRestore(group)) {
+            throw new IllegalStateException("the application still opens the data of a cancelled restore; try again");
+        }
         // Made before the copy, so that it can't replace a group that gets this name meanwhile.
-        Restore order = Restore.of(GroupFiles.entryIn(data, group), alone, UUID.randomUUID());
+        Restore order = Restore.of(GroupFiles.entryIn(data, group), unfinished, alone, UUID.randomUUID());
         SnapshotMetadata first = GenerationStart.after(former.last(), alone);
-        // A rejected order must not find half of this data.
-        files.forgetRestore(group);
+        GroupFiles.discardRestore(data, group);
         DirectoryOfNewCluster.createOnHost(
                 target,
                 settings.clusterId,
@@ -163,27 +274,89 @@ public final class HostRestores {
         return order;
     }
 
-    private void carryOut(String group, Restore order, CompletableFuture<Void> result) {
-        orders.put(group, order);
-        CompletableFuture<?> unused = calls.restore(group, order, delay -> {
-                    host.failed(group, delay);
-                    result.completeExceptionally(unfinished(delay));
-                })
-                .thenRun(() -> files.forgetRestore(group))
-                .whenComplete((done, failure) -> {
-                    orders.remove(group);
-                    inFlight.remove(group);
-                    if (failure == null) {
-                        LOG.info("node {} has restored group '{}'", settings.id, group);
-                        result.complete(null);
-                    } else {
-                        LOG.error("{}", unfinished(failure.getCause()).getMessage());
-                        result.completeExceptionally(unfinished(failure.getCause()));
-                    }
-                });
+    private void carryOut(String group, Attempt attempt) {
+        attempts.put(group, attempt);
+        staging.remove(group);
+        CompletableFuture<?> unused = calls.restore(
+                        group,
+                        attempt.order,
+                        () -> CompletableFuture.supplyAsync(() -> tryData(group, attempt), workers),
+                        delay -> {
+                            host.failed(group, delay);
+                            attempt.delay = Optional.of(unfinished(delay).getMessage());
+                            attempt.result.completeExceptionally(unfinished(delay));
+                        })
+                .whenComplete((done, failure) ->
+                        finish(group, attempt, Optional.ofNullable(failure).map(Throwable::getCause)));
+    }
+
+    /** Why the application can't open the staged data; empty if it can. */
+    private Optional<String> tryData(String group, Attempt attempt) {
+        try {
+            attempt.open(trial.prepare(group, attempt.order, GroupFiles.restoredIn(data, group)));
+            return Optional.empty();
+        } catch (RuntimeException | Error failure) {
+            // Data of another format can exhaust the heap or the stack.
+            LOG.warn("node {} can't open the restored data of group '{}'", settings.id, group, failure);
+            if (attempt.hasCaller && !isClosed && attempt.equals(attempts.get(group))) {
+                discard(group);
+            }
+            return Optional.of(failure.toString());
+        }
+    }
+
+    private void discard(String group) {
+        try {
+            GroupFiles.discardRestore(data, group);
+        } catch (StorageException e) {
+            LOG.warn("{}; the next restore of group '{}' deletes it", e.getMessage(), group);
+        }
+    }
+
+    private void finish(String group, Attempt attempt, Optional<Throwable> failure) {
+        attempt.cancelTrial();
+        Optional<Throwable> outcome = failure;
+        if (isClosed && failure.isPresent()) {
+            outcome = failure.map(this::unfinished);
+        } else {
+            try {
+                retire(group, attempt.order, failure);
+            } catch (StorageException unsaved) {
+                outcome = Optional.of(unfinished(failure.orElse(unsaved)));
+            }
+        }
+        attempts.remove(group);
+        if (outcome.isEmpty()) {
+            LOG.info("node {} has restored group '{}'", settings.id, group);
+            attempt.result.complete(null);
+        } else {
+            LOG.error("node {}: {}", settings.id, outcome.get().getMessage());
+            attempt.result.completeExceptionally(outcome.get());
+        }
+    }
+
+    /** Deletes an order, so that a failed one does not replace the group at some later start. */
+    private void retire(String group, Restore order, Optional<Throwable> failure) {
+        // Such a replica reports its own failure, and a restart tries it again.
+        boolean hasReplica = catalog.replica(group).filter(order::isFor).isPresent();
+        if (hasReplica) {
+            files.useRestored(group);
+        }
+        files.forgetRestore(group);
+        if (failure.isPresent() && !hasReplica) {
+            String why = failure.get().getMessage().replaceAll("\\s+", " ");
+            files.saveRestoreFailure(group, List.of(Long.toString(catalog.revisionOf(group)), why));
+        }
     }
 
     private OutcomeUnknownException unfinished(Throwable why) {
-        return new OutcomeUnknownException(why.getMessage() + "; the order stays in restores/ of node " + settings.id);
+        return new OutcomeUnknownException(why.getMessage() + "; the order stays in restores/ of node " + settings.id
+                + ", until another restore there cancels it");
+    }
+
+    /** Interrupts the trials. The orders stay for the next start. */
+    public void close() {
+        isClosed = true;
+        attempts.values().forEach(Attempt::cancelTrial);
     }
 }

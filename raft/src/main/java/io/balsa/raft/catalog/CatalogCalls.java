@@ -11,7 +11,7 @@ import io.balsa.raft.port.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Creates, moves and deletes groups for one host. A call first asks the peers about the name, and changes nothing until those that it needs
@@ -37,7 +38,7 @@ public final class CatalogCalls {
     private final GroupCatalog catalog;
     private final long timeoutTicks;
     private final List<Call> calls = new ArrayList<>();
-    private final Set<String> restoring = new HashSet<>();
+    private final Map<String, RestoreCall> restoring = new HashMap<>();
     private boolean isClosed;
 
     public CatalogCalls(GroupCatalog catalog, Duration timeout) {
@@ -141,7 +142,7 @@ public final class CatalogCalls {
         return add(new Call("create", group, hosts) {
             @Override
             Optional<Incarnation> begin(Incarnation known) {
-                if (known.phase() == Phase.DELETING || restoring.contains(group)) {
+                if (known.isStopping() || restoring.containsKey(group)) {
                     return Optional.empty();
                 } else if (known.isLive()) {
                     boolean hasHosts = known.initialHosts().equals(hosts)
@@ -183,6 +184,9 @@ public final class CatalogCalls {
 
             @Override
             RequestException gaveUp(Name name, String when) {
+                if (begun == null && (name.known.phase() == Phase.REPLACING || restoring.containsKey(group))) {
+                    return rejected("a restore of it has not finished; see `balsa health`");
+                }
                 boolean hasRival = begun != null
                         && name.heard.values().stream()
                                 .map(CatalogEntry::incarnation)
@@ -200,7 +204,7 @@ public final class CatalogCalls {
         return add(new Call("delete", group, Set.of()) {
             @Override
             Optional<Incarnation> begin(Incarnation known) {
-                return known.isLive()
+                return known.isLive() || known.phase() == Phase.REPLACING
                         ? Optional.of(known.in(Phase.DELETING)).filter(any -> canStop(catalog.name(group)))
                         : Optional.of(known);
             }
@@ -222,7 +226,16 @@ public final class CatalogCalls {
             Optional<Incarnation> begin(Incarnation known) {
                 checkTakesReplicas(catalog.self);
                 Name name = catalog.name(group);
-                return Optional.of(known).filter(any -> canStop(name) && known.equals(name.saved.incarnation()));
+                return Optional.of(known)
+                        .filter(any -> canStop(name) && known.equals(name.saved.incarnation()) && !name.isOnTrial);
+            }
+
+            @Override
+            RequestException gaveUp(Name name, String when) {
+                return name.isOnTrial
+                        ? rejected("the application still opens the data of a cancelled restore; restart this host,"
+                                + " or restore on another")
+                        : super.gaveUp(name, when);
             }
 
             @Override
@@ -232,56 +245,178 @@ public final class CatalogCalls {
         });
     }
 
-    /** Deletes a group, creates its successor on this host, and adds the former hosts to that. It reports each timeout, and keeps waiting. */
-    public CompletableFuture<Void> restore(String group, Restore order, Consumer<RequestException> onTimeout) {
-        Incarnation wanted = order.wanted();
-        Call call = new Call("restore", group, Set.of()) {
-            @Override
-            Optional<Incarnation> begin(Incarnation known) {
-                Name name = catalog.name(group);
-                if (known.isSameGroup(wanted)) {
-                    return Optional.of(known);
-                } else if (known.number() >= wanted.number()) {
-                    throw rejected("the name has been restored or created again meanwhile");
-                } else if (wanted.voters().stream().anyMatch(catalog.roster()::isLost)) {
-                    throw rejected("this host has been replaced meanwhile");
-                }
-                checkTakesReplicas(catalog.self);
-                if (known.isLive() && canStop(name)) {
-                    recordIntent(name, known.in(Phase.DELETING));
-                }
-                return Optional.of(wanted).filter(any -> known.phase() == Phase.DELETED);
-            }
-
-            @Override
-            boolean hasSucceeded(Name name) {
-                if (!order.isFor(name.saved)
-                        || !name.known.isSameGroup(wanted)
-                        || catalog.host.running(group).isEmpty()) {
-                    return false;
-                }
-                for (NodeId former : order.former().voters()) {
-                    NodeId host = Incarnation.hostOf(former);
-                    if (catalog.roster().takesReplicas(host)
-                            && !name.known.hosts().contains(host)) {
-                        name.known = name.known.with(
-                                new Move(catalog.roster().idOf(host), addressOf(host), Optional.empty()));
-                    }
-                }
-                catalog.advance(name);
-                return name.known.equals(name.saved.incarnation());
-            }
-
-            @Override
-            void timeOut(Name name) {
-                onTimeout.accept(gaveUp(name, "yet"));
-                ticksLeft = timeoutTicks;
-                begun = null;
-            }
-        };
+    /**
+     * Tries the restored data, stops the group, creates its successor on this host, and adds the former hosts to that. It reports each timeout,
+     * and keeps waiting. A {@link NotAppliedException} means that this call has not stopped the group.
+     *
+     * @param trial stops this host's replica, and opens and closes the data. Completes with the reason if that fails
+     */
+    public CompletableFuture<Void> restore(
+            String group,
+            Restore order,
+            Supplier<CompletableFuture<Optional<String>>> trial,
+            Consumer<RequestException> onTimeout) {
+        RestoreCall call = new RestoreCall(group, order, trial, onTimeout);
         synchronized (catalog) {
-            restoring.add(group);
+            restoring.put(group, call);
             return add(call).whenComplete((done, failure) -> restoring.remove(group));
+        }
+    }
+
+    /** Fails the restore in flight, if there is one. The steps that it has taken stay. Returns false if its trial still uses the data. */
+    public boolean cancelRestore(String group) {
+        synchronized (catalog) {
+            RestoreCall call = restoring.get(group);
+            if (call != null) {
+                calls.remove(call);
+                call.restartReplica(catalog.name(group));
+                call.result.completeExceptionally(call.failure("a later restore has cancelled it"));
+            }
+            return catalog.names().stream().noneMatch(name -> name.isOnTrial && name.group.equals(group));
+        }
+    }
+
+    private final class RestoreCall extends Call {
+        private final Restore order;
+        private final Incarnation wanted;
+        private final Supplier<CompletableFuture<Optional<String>>> trial;
+        private final Consumer<RequestException> onTimeout;
+        private boolean hasOpened;
+        private boolean hasStoppedGroup;
+
+        /** Why the call fails, as soon as this host's replica runs again. */
+        private Optional<String> whyFailed = Optional.empty();
+
+        RestoreCall(
+                String group,
+                Restore order,
+                Supplier<CompletableFuture<Optional<String>>> trial,
+                Consumer<RequestException> onTimeout) {
+            super("restore", group, Set.of());
+            this.order = order;
+            this.wanted = order.wanted();
+            this.trial = trial;
+            this.onTimeout = onTimeout;
+        }
+
+        @Override
+        void poll(Name name) {
+            if (whyFailed.isPresent()) {
+                if (name.work.isDone()) {
+                    throw failure(whyFailed.get());
+                }
+            } else if (!name.isOnTrial) {
+                if (isOvertaken(name.known)) {
+                    fail(name, "the name has been restored or created again meanwhile");
+                } else {
+                    super.poll(name);
+                }
+            }
+        }
+
+        private boolean isOvertaken(Incarnation known) {
+            return known.number() >= wanted.number() && !(known.isLive() && known.isSameGroup(wanted));
+        }
+
+        @Override
+        Optional<Incarnation> begin(Incarnation known) {
+            Name name = catalog.name(group);
+            if (known.isSameGroup(wanted)) {
+                return Optional.of(known);
+            } else if (wanted.voters().stream().anyMatch(catalog.roster()::isLost)) {
+                fail(name, "this host has been replaced meanwhile");
+            } else if (known.phase() != Phase.REPLACING && !catalog.roster().takesReplicas(catalog.self)) {
+                fail(name, "host " + catalog.self + " was drained or removed; add it again first");
+            } else if (!canStop(name) || !name.work.isDone()) {
+                return Optional.empty();
+            } else if (!hasOpened) {
+                tryData(name);
+            } else if (known.isLive()) {
+                recordIntent(name, known.in(Phase.REPLACING));
+                hasStoppedGroup = true;
+            } else if (known.phase() == Phase.DELETED || catalog.confirmations.isStopped(name)) {
+                return Optional.of(wanted);
+            }
+            return Optional.empty();
+        }
+
+        private void tryData(Name name) {
+            name.isOnTrial = true;
+            catalog.then(name, trial.get(), whyNot -> {
+                name.isOnTrial = false;
+                hasOpened = whyNot.isEmpty();
+                whyNot.ifPresent(why -> fail(name, "the application can't open the restored data: " + why));
+                // Hosts may have gone down meanwhile.
+                name.heard.clear();
+                catalog.ask(name);
+                ticksLeft = timeoutTicks;
+            });
+        }
+
+        @Override
+        void recordIntent(Name name, Incarnation next) {
+            try {
+                super.recordIntent(name, next);
+            } catch (NotAppliedException unsaved) {
+                restartReplica(name);
+                throw unsaved;
+            }
+        }
+
+        private void fail(Name name, String why) {
+            whyFailed = Optional.of(why);
+            restartReplica(name);
+        }
+
+        /** Starts the replica that the trial or a recovery has stopped. */
+        void restartReplica(Name name) {
+            name.needsRestart = name.saved.replica().isPresent() && !order.isFor(name.saved);
+            catalog.advance(name);
+        }
+
+        RequestException failure(String why) {
+            return hasStoppedGroup || begun != null
+                    ? new OutcomeUnknownException("the call to " + what + " has failed: " + why)
+                    : rejected(why);
+        }
+
+        @Override
+        boolean hasSucceeded(Name name) {
+            if (!order.isFor(name.saved) || name.known.phase() != Phase.ACTIVE) {
+                return false;
+            }
+            // Also if the replica has not started, so that they get theirs once it does.
+            for (NodeId former : order.former().voters()) {
+                NodeId host = Incarnation.hostOf(former);
+                if (catalog.roster().takesReplicas(host) && !name.known.hosts().contains(host)) {
+                    name.known = name.known.with(new Move(catalog.roster().idOf(host), addressOf(host), Optional.empty()));
+                }
+            }
+            catalog.advance(name);
+            if (!name.known.equals(name.saved.incarnation())) {
+                return false;
+            }
+            Optional<String> startFailure = catalog.host.startFailure(group);
+            if (startFailure.isPresent()) {
+                throw failure("the restored replica did not start: " + startFailure.get()
+                        + ". Remove the cause and restart this host; or " + Restore.WAY_BACK);
+            }
+            // It may have moved away already.
+            return catalog.host.running(group).isPresent() || name.saved.replica().isEmpty();
+        }
+
+        @Override
+        void timeOut(Name name) {
+            if (whyFailed.isPresent()) {
+                throw failure(whyFailed.get());
+            } else if (name.isOnTrial) {
+                onTimeout.accept(new OutcomeUnknownException("the application has not opened the restored data of group '"
+                        + group + "' yet, and this host's replica is stopped until it has"));
+            } else {
+                onTimeout.accept(gaveUp(name, "yet"));
+                restartReplica(name);
+            }
+            ticksLeft = timeoutTicks;
         }
     }
 

@@ -28,6 +28,9 @@ public record CatalogEntry(
 
     private static final int VERSION = 1;
 
+    /** That phase is written as {@code DELETING} with this property, which earlier versions ignore and pass on. */
+    private static final String REPLACING = "\0replacing";
+
     /** The members with which the replica starts, unless it is {@linkplain #usesMemberList() one of a member list}. */
     public Configuration initialMembers() {
         return joins ? Configuration.EMPTY : incarnation.initial();
@@ -39,14 +42,20 @@ public record CatalogEntry(
     }
 
     byte[] encode() {
+        Map<String, String> properties = new TreeMap<>(incarnation.properties());
+        Incarnation.Phase phase = incarnation.phase();
+        if (phase == Incarnation.Phase.REPLACING) {
+            phase = Incarnation.Phase.DELETING;
+            properties.put(REPLACING, "");
+        }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream output = new DataOutputStream(bytes)) {
             output.writeByte(VERSION);
             output.writeLong(incarnation.number());
-            output.writeUTF(incarnation.phase().name());
+            output.writeUTF(phase.name());
             write(output, incarnation.initial());
-            output.writeInt(incarnation.properties().size());
-            for (Map.Entry<String, String> property : incarnation.properties().entrySet()) {
+            output.writeInt(properties.size());
+            for (Map.Entry<String, String> property : properties.entrySet()) {
                 output.writeUTF(property.getKey());
                 output.writeUTF(property.getValue());
             }
@@ -89,6 +98,9 @@ public record CatalogEntry(
             Map<String, String> properties = new TreeMap<>();
             for (int left = input.readInt(); left > 0; left--) {
                 properties.put(input.readUTF(), input.readUTF());
+            }
+            if (phase == Incarnation.Phase.DELETING && properties.remove(REPLACING) != null) {
+                phase = Incarnation.Phase.REPLACING;
             }
             Configuration members = readMembers(input);
             List<Move> moves = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.balsa.raft.catalog;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,20 @@ public interface CatalogHost {
 
     /** Erases whatever data of the group this host has. It may be repeated, also after a crash in the middle. */
     CompletableFuture<?> erase(String group);
+
+    /** Like {@link #erase}, but the data stays recoverable. */
+    CompletableFuture<?> setAside(String group);
+
+    boolean hasSetAside(String group);
+
+    /** Erases what {@link #setAside} has kept. It may be repeated. */
+    CompletableFuture<?> eraseSetAside(String group);
+
+    /** Why the replica has failed to start; empty if it has not. */
+    Optional<String> startFailure(String group);
+
+    /** The restores on this host that have failed or are overdue. */
+    List<String> restoreProblems();
 
     /** A step has failed, and is retried. */
     void failed(String group, Throwable failure);

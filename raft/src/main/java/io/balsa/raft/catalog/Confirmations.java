@@ -34,9 +34,9 @@ final class Confirmations {
      * The committed members that this host knows may be outdated. But any change of them needs a majority of their voters, so one of the hosts
      * that have stopped reports it, and so on up to the latest.
      */
-    private boolean isStopped(Name name) {
+    boolean isStopped(Name name) {
         Map<NodeId, CatalogEntry> stopped =
-                entries(name, other -> other.number() == name.known.number() && other.phase() == Phase.DELETING);
+                entries(name, other -> other.number() == name.known.number() && other.isStopping());
         Configuration committed = name.known.members();
         return catalog.isQuorum(stopped.keySet())
                 && Stream.concat(Stream.of(committed), stopped.values().stream().map(CatalogEntry::lastMembers))

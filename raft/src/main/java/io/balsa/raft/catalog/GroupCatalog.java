@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  *   <li>A group becomes active once all its initial members and a quorum of the {@link Roster} have promised it the name.
  *   <li>The leader carries out its moves. A host starts a replica when it finds itself among the learners, and erases one that was removed.
  *   <li>It is deleted once the hosts that have stopped it leave no quorum.
+ *   <li>A restore stops it in the same way. Hosts then set their replicas aside, until the name is deleted.
  * </ul>
  */
 public final class GroupCatalog {
@@ -155,12 +156,12 @@ public final class GroupCatalog {
         return placement;
     }
 
-    /** The hosts of the voters of an active group of which this host has no replica; otherwise none. Does not block. */
+    /** The hosts of the voters of an active group of which this host has no replica, or has stopped it for a trial; otherwise none. Does not block. */
     public List<NodeId> hostsElsewhere(String group) {
         return Optional.ofNullable(names.get(group))
+                .filter(name -> name.saved.replica().isEmpty() || name.isOnTrial)
                 .map(name -> name.saved)
-                .filter(saved ->
-                        saved.replica().isEmpty() && saved.incarnation().phase() == Phase.ACTIVE)
+                .filter(saved -> saved.incarnation().phase() == Phase.ACTIVE)
                 .map(saved -> saved.incarnation().members().voters().stream()
                         .map(Incarnation::hostOf)
                         .toList())
@@ -175,6 +176,12 @@ public final class GroupCatalog {
     private static boolean isDeleted(Name name) {
         return !name.known.isLive()
                 || name.known.number() != name.saved.incarnation().number();
+    }
+
+    /** A number that grows whenever a group of this name is created, restored or deleted. */
+    public synchronized long revisionOf(String group) {
+        Incarnation known = knownOf(group);
+        return 2 * known.number() + (known.phase().compareTo(Phase.DELETING) >= 0 ? 1 : 0);
     }
 
     /** The id of this host's replica, also while it stops. */
@@ -246,6 +253,9 @@ public final class GroupCatalog {
     }
 
     private static String whyTaken(Incarnation known) {
+        if (known.phase() == Phase.REPLACING) {
+            return "a restore is replacing that group";
+        }
         return known.isLive()
                 ? "that group has the members " + known.members().members()
                         + "; to get a replica of it, call join(group) or move(group, from, to)"
@@ -432,21 +442,48 @@ public final class GroupCatalog {
     /** Stores what is known. A replica stops before its entry says so, and its data goes after that and before the next one is assigned. */
     private void reconcile(Name name) {
         CatalogEntry saved = name.saved;
-        if (saved.replica().isPresent() && (name.isStopping || isObsolete(name))) {
+        if (hasDeletedRestored(name) && host.hasSetAside(name.group)) {
+            then(name, host.eraseSetAside(name.group), erased -> {});
+        } else if (saved.replica().isPresent() && (name.isStopping || isObsolete(name))) {
             name.isStopping = true;
+            Incarnation cause = name.known;
             then(name, host.stop(name.group), lastMembers -> {
-                save(name, withoutReplica(name, lastMembers));
+                // If the name was freed meanwhile, a later step decides whether that was a deletion.
+                Incarnation next = cause.keepsReplaced() && !name.known.keepsReplaced() ? cause : name.known;
+                save(name, withoutReplica(name, next, lastMembers));
                 name.isStopping = false;
                 name.hasLeftovers = true;
+                name.needsRestart = false;
                 name.applied = Configuration.EMPTY;
             });
         } else if (name.hasLeftovers) {
-            then(name, host.erase(name.group), erased -> name.hasLeftovers = false);
+            CompletableFuture<?> step =
+                    wasReplaced(saved.incarnation()) ? host.setAside(name.group) : host.erase(name.group);
+            then(name, step, erased -> name.hasLeftovers = false);
+        } else if (name.needsRestart && host.running(name.group).isEmpty()) {
+            name.needsRestart = false;
+            then(name, host.start(name.group), started -> {});
         } else if (saved.replica().isPresent()) {
+            name.needsRestart = false;
             save(name, new CatalogEntry(name.known, saved.replica(), saved.joins(), name.rivalMembers()));
         } else {
             assign(name);
         }
+    }
+
+    /** Whether a restore has taken this host's replica away. One that was removed from the restored group is only erased. */
+    private boolean wasReplaced(Incarnation saved) {
+        boolean wasRemoved = saved.isLive()
+                && saved.members().removed().stream().map(Incarnation::hostOf).anyMatch(self::equals);
+        return saved.keepsReplaced() && !wasRemoved;
+    }
+
+    /** Whether a deletion is about to be saved. The tombstone of a replaced group is none, since earlier versions write it in a restore. */
+    private static boolean hasDeletedRestored(Name name) {
+        Incarnation saved = name.saved.incarnation();
+        boolean isOnlyFreed = saved.phase() == Phase.REPLACING && name.known.equals(Incarnation.tombstone(saved.number()));
+        return name.known.phase() == Phase.DELETING
+                || (saved.keepsReplaced() && !name.known.keepsReplaced() && !isOnlyFreed);
     }
 
     private boolean isObsolete(Name name) {
@@ -485,7 +522,7 @@ public final class GroupCatalog {
             save(name, new CatalogEntry(known, member, joins, Configuration.EMPTY));
             then(name, host.start(name.group), started -> {});
         } else {
-            save(name, withoutReplica(name, lastMembersWithoutReplica(name)));
+            save(name, withoutReplica(name, known, lastMembersWithoutReplica(name)));
         }
     }
 
@@ -499,14 +536,14 @@ public final class GroupCatalog {
         return before.isLive() && !before.isSameGroup(name.known) ? before.members() : name.saved.lastMembers();
     }
 
-    private static CatalogEntry withoutReplica(Name name, Configuration lastMembers) {
-        boolean reports = name.known.phase() == Phase.DELETING
-                && name.known.number() == name.saved.incarnation().number();
-        return new CatalogEntry(name.known, Optional.empty(), false, reports ? lastMembers : Configuration.EMPTY);
+    private static CatalogEntry withoutReplica(Name name, Incarnation next, Configuration lastMembers) {
+        boolean reports =
+                next.isStopping() && next.number() == name.saved.incarnation().number();
+        return new CatalogEntry(next, Optional.empty(), false, reports ? lastMembers : Configuration.EMPTY);
     }
 
     /** If the step or its sequel fails, a later tick tries again. */
-    private <T> void then(Name name, CompletableFuture<T> step, Consumer<T> sequel) {
+    <T> void then(Name name, CompletableFuture<T> step, Consumer<T> sequel) {
         CompletableFuture<Void> work = new CompletableFuture<>();
         name.work = work;
         CompletableFuture<?> unused = step.thenAccept(result -> {
@@ -564,7 +601,7 @@ public final class GroupCatalog {
 
     /** Forgets a name that was only asked about. */
     void forgetIfUnused(Name name) {
-        if (name.known.equals(Incarnation.NONE) && !name.isForgotten) {
+        if (name.known.equals(Incarnation.NONE) && !name.isForgotten && !name.isOnTrial) {
             names.remove(name.group);
         }
     }

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  * @param self the host that reports
  * @param hosts the members, and former ones that groups still name
  * @param hostProblems why hosts don't work, with the way out
+ * @param restoreProblems the failed and overdue restores of the host that reports, which no other knows of
  */
-public record HostsView(String self, List<Host> hosts, List<Group> groups, List<String> hostProblems) {
+public record HostsView(String self, List<Host> hosts, List<Group> groups, List<String> hostProblems, List<String> restoreProblems) {
     /** A host, whose state is {@code active}, {@code draining}, {@code unlisted} or {@code removed}. */
     public record Host(String name, String address, String state, boolean isUp, int replicas) {}
 
@@ -59,12 +60,13 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
                                             + " belongs to another cluster with the same clusterId, and is ignored. Correct the lists;"
                                             + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
             catalog.names().forEach(name -> name.conflict(catalog.self).ifPresent(problems::add));
+            catalog.names().forEach(name -> Restore.whatIsMissing(name, catalog.roster()).ifPresent(problems::add));
             List<Group> groups = catalog.names().stream()
                     .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE)
                     .map(name -> groupOf(catalog, name, up))
                     .filter(group -> !group.voters().isEmpty())
                     .toList();
-            return new HostsView(catalog.self.value(), hosts, groups, problems);
+            return new HostsView(catalog.self.value(), hosts, groups, problems, catalog.host.restoreProblems());
         }
     }
 
@@ -115,7 +117,7 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
     /** Those of the hosts, and then those of the groups. */
     public List<String> problems() {
         return Stream.concat(
-                        hostProblems.stream(),
+Stream.concat(hostProblems.stream(), restoreProblems.stream()),
                         groups.stream()
                                 .filter(group -> !group.missing().isEmpty())
                                 .map(group ->
@@ -130,6 +132,7 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
         groups.forEach(group -> lines.add("group\t" + group.name() + "\t" + String.join(",", group.voters()) + "\t"
                 + String.join(",", group.missing())));
         hostProblems.forEach(problem -> lines.add("problem\t" + problem));
+        restoreProblems.forEach(problem -> lines.add("restore\t" + problem));
         return String.join("\n", lines).getBytes(UTF_8);
     }
 
@@ -154,7 +157,8 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
                     ofKind(lines, "group")
                             .map(group -> new Group(NodeId.of(group[1]).value(), names(group[2]), names(group[3])))
                             .toList(),
-                    ofKind(lines, "problem").map(problem -> problem[1]).toList());
+                    ofKind(lines, "problem").map(problem -> problem[1]).toList(),
+ofKind(lines, "restore").map(problem -> problem[1]).toList());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("the list of hosts is malformed", e);
         }

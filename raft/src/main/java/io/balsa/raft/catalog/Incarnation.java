@@ -34,6 +34,8 @@ public record Incarnation(
         /** A host that stores this promises the name to these initial members. No replica starts yet. */
         CREATING,
         ACTIVE,
+        /** Like {@link #DELETING}, for a {@link Restore}: hosts set their replicas aside, and only a restore takes the name. */
+        REPLACING,
         /** A host that stores this has stopped its replica for good. A majority may still run elsewhere. */
         DELETING,
         /** No majority can run any more, so the name is free. */
@@ -85,6 +87,25 @@ public record Incarnation(
 
     boolean isLive() {
         return phase.compareTo(Phase.ACTIVE) <= 0;
+    }
+
+    /** Whether its replicas stop for good, and the name is not free yet. */
+    boolean isStopping() {
+        return phase == Phase.REPLACING || phase == Phase.DELETING;
+    }
+
+    /** Whether a restore is replacing this group, or has made it. Hosts keep the replaced data for that long. */
+    boolean keepsReplaced() {
+        return phase == Phase.REPLACING || (isLive() && properties.containsKey(Restore.PROPERTY));
+    }
+
+    /** The members that become voters without replacing one. */
+    List<NodeId> addedVoters() {
+        return moves.stream()
+                .filter(move -> move.leaving().isEmpty())
+                .map(Move::joining)
+                .distinct()
+                .toList();
     }
 
     /** Whether a host has started it from its list, and none is known to have seen it commit. */

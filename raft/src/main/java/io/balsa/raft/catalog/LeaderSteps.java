@@ -9,6 +9,7 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.NodeStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,13 +69,48 @@ final class LeaderSteps {
             } else if (repair.isPresent()) {
                 steps.add(nextStep(repair.get(), members));
             } else if (isUnwanted(name, members, member) && isConfirmed(name, member)) {
-                steps.add(new MembershipChange.Remove(member));
+                if (needsSubstitute(name, member)) {
+                    substitute(name, members, member).ifPresent(move -> name.known = name.known.with(move));
+                } else {
+                    steps.add(new MembershipChange.Remove(member));
+                }
             }
         }
         name.known.moves().stream()
                 .filter(move -> !move.isOver(members) && !isUnwanted(name, members, move.joining()))
                 .forEach(move -> steps.add(nextStep(move, members)));
         return steps;
+    }
+
+    /** Whether a restored group needs another learner in place of this one, to get its former number of voters. Until then this one stays. */
+    private boolean needsSubstitute(Name name, NodeId learner) {
+        List<NodeId> added = name.known.addedVoters();
+        long coming = added.stream()
+                .filter(id -> !catalog.isLost(name, id) && catalog.roster().takesReplicas(Incarnation.hostOf(id)))
+                .count();
+        boolean holdsUpDrain = catalog.roster().host(Incarnation.hostOf(learner)).state() == Roster.State.DRAINING
+                && spareHosts(name).isEmpty();
+        return added.contains(learner)
+                && name.known.voters().size() + coming < Restore.formerHosts(name.known).size()
+                && !holdsUpDrain;
+    }
+
+    private List<NodeId> spareHosts(Name name) {
+        return catalog.roster().members().stream()
+                .filter(host -> catalog.roster().takesReplicas(host) && !name.known.hosts().contains(host))
+                .toList();
+    }
+
+    /** A voter on the new disk of the learner's host, or else on the running host with the fewest replicas. */
+    private Optional<Move> substitute(Name name, Configuration members, NodeId learner) {
+        Roster roster = catalog.roster();
+        return Optional.of(Incarnation.hostOf(learner))
+                .filter(roster::takesReplicas)
+                .or(() -> spareHosts(name).stream()
+                        .filter(catalog.responded(name)::contains)
+                        .min(Comparator.comparingInt(host -> catalog.namesOn(host).size())))
+                .flatMap(host -> roster.nextReplicaOn(host, members)
+                        .map(next -> new Move(next, roster.host(host).address(), Optional.empty())));
     }
 
     /** A new disk gets replicas only once a quorum knows it, so that no other disk can get the same generation, and with it their IDs. */

@@ -27,6 +27,12 @@ final class Name {
 
     boolean isStopping;
 
+    /** Whether {@link #work} is the trial of restored data, during which the replica does not run. */
+    volatile boolean isOnTrial;
+
+    /** Whether the replica must start again, because a restore has stopped it and did not replace it. */
+    boolean needsRestart;
+
     /** Whether the saved entry was corrupt. It may have been a promise, so the host stores nothing until the others have responded. */
     boolean isForgotten;
 

@@ -24,6 +24,8 @@ public final class GroupFiles {
     private static final String ROSTER = "hosts";
     private static final String ROSTER_HEADER = "balsa-hosts 1";
     private static final String RESTORES = "restores";
+    private static final String FAILURE = "failure";
+    private static final String FAILURE_HEADER = "balsa-failed-restore 1";
 
     private final Path directory;
     private final Path catalog;
@@ -175,6 +177,49 @@ public final class GroupFiles {
         return orders;
     }
 
+    /** The order to restore a group, in a host's data directory. */
+    public static Optional<byte[]> restoreIn(Path directory, String group) {
+        return Optional.of(directory.resolve(RESTORES).resolve(group + ENTRY))
+                .filter(Files::exists)
+                .map(GroupFiles::read);
+    }
+
+    /** Deletes an order, and then its data. */
+    public static void discardRestore(Path directory, String group) {
+        forgetRestore(directory, group);
+        try {
+            StoreDirectory.delete(restoredIn(directory, group));
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("delete", restoredIn(directory, group), e);
+        }
+    }
+
+    /** Records why a restore has failed, in the directory of its data. Its order must be deleted. */
+    public void saveRestoreFailure(String group, List<String> lines) {
+        Path restored = restoredIn(directory, group);
+        try {
+            DurableFiles.createDirectories(restored);
+        } catch (IOException e) {
+            throw DurableFiles.writeFailure("create", restored, e);
+        }
+        write(restored.resolve(FAILURE), FAILURE_HEADER, lines);
+    }
+
+    /** What {@link #saveRestoreFailure} has recorded, by group. */
+    public Map<String, List<String>> restoreFailures() {
+        Path restores = directory.resolve(RESTORES);
+        Map<String, List<String>> failures = new TreeMap<>();
+        for (String name : Files.exists(restores) ? namesIn(restores) : List.<String>of()) {
+            try {
+                List<String> lines = LinesFile.read(restores.resolve(name).resolve(FAILURE), FAILURE_HEADER);
+                GroupLayout.groupOf(name).ifPresent(group -> failures.put(group, lines));
+            } catch (IOException | IllegalArgumentException none) {
+                // It is an order, or data that waits.
+            }
+        }
+        return failures;
+    }
+
     public boolean hasRestored(String group) {
         return Files.exists(restoredIn(directory, group));
     }
@@ -201,7 +246,9 @@ public final class GroupFiles {
     public static void forgetRestore(Path directory, String group) {
         Path file = directory.resolve(RESTORES).resolve(group + ENTRY);
         try {
-            Files.deleteIfExists(file);
+            if (Files.deleteIfExists(file)) {
+                DurableFiles.forceDirectory(file.getParent());
+            }
         } catch (IOException e) {
             throw DurableFiles.writeFailure("delete", file, e);
         }

@@ -213,6 +213,31 @@ final class CatalogCluster {
         }
 
         @Override
+        public CompletableFuture<?> setAside(String group) {
+            return stop(group);
+        }
+
+        @Override
+        public boolean hasSetAside(String group) {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<?> eraseSetAside(String group) {
+            return stop(group);
+        }
+
+        @Override
+        public Optional<String> startFailure(String group) {
+            return Optional.empty();
+        }
+
+        @Override
+        public List<String> restoreProblems() {
+            return List.of();
+        }
+
+        @Override
         public void failed(String group, Throwable failure) {
             throw new AssertionError(group, failure);
         }

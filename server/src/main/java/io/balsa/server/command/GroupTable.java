@@ -76,13 +76,23 @@ final class GroupTable {
                     names.put(HostAndPort.parse(host.address()), host.name());
                 }
             }
+            List<HostAndPort> others = new ArrayList<>();
             hosts.ask(List.copyOf(names.keySet()), GroupSummary.request(hosts.timeoutMillis()))
                     .forEach((address, response) -> {
                         if (needsAll || named.contains(address) || response instanceof ClientResponse.Answer) {
                             table.add(address, names.get(address), response);
                         }
+                        if (!named.contains(address) && response instanceof ClientResponse.Answer) {
+                            others.add(address);
+                        }
                     });
             view.ifPresent(table::compareWith);
+            // Only the host of a restore knows that it has failed.
+            reports.addAll(HostConnections.reports(hosts.ask(others, HostService.view(hosts.timeoutMillis()))));
+            reports.stream()
+                    .flatMap(report -> report.view().restoreProblems().stream())
+                    .filter(problem -> !table.problems.contains(problem))
+                    .forEach(table.problems::add);
             table.isBlind = view.isEmpty() || view.get().hosts().stream().noneMatch(HostsView.Host::isUp);
         }
         return table;

@@ -29,8 +29,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "CONFIG",
             required = true,
-            description = "Configuration file of the first node. It needs a new cluster.id and a missing or empty data "
-                    + "directory.")
+            description = "Configuration file of the first node. Without --group, it needs a new cluster.id and a "
+                    + "missing or empty data directory.")
     private Path config;
 
     @Option(

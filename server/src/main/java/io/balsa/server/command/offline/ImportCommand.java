@@ -27,7 +27,8 @@ final class ImportCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "CONFIG",
             required = true,
-            description = "Configuration file of the first member. It needs a missing or empty data directory.")
+            description = "Configuration file of the first member. Without --group, it needs a missing or empty data "
+ + "directory.")
     private Path config;
 
     @Option(

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -39,8 +40,8 @@ import java.util.UUID;
  */
 final class NewCluster {
     static final String REPLACE =
-            "With --group: keep the name and the cluster ID. At its next start, this host deletes "
-                    + "that group on all hosts, and rebuilds its replicas from this data.";
+            "With --group: keep the name and the cluster ID. At its next start, this host opens "
+                    + "the data, and then replaces that group on all hosts. They keep its former data in replaced/.";
 
     private final Path file;
     private final ServerConfig config;
@@ -126,9 +127,20 @@ final class NewCluster {
             requireHost(!formerClusterId.isEmpty());
         }
         try {
-            DirectoryOfNewCluster.requireEmpty(directory());
+            // Staged data without an order is left from a restore that has failed.
+            if (!isStaged() || GroupFiles.restoreIn(config.dataDirectory(), group).isPresent()) {
+                DirectoryOfNewCluster.requireEmpty(directory());
+            }
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
+        }
+    }
+
+    /** Rejects a source among the data of a failed restore, which the new data replaces. */
+    void requireOutside(Path source) {
+        Path staged = GroupFiles.restoredIn(config.dataDirectory(), group).toAbsolutePath().normalize();
+        if (!group.isEmpty() && source.toAbsolutePath().normalize().startsWith(staged)) {
+            throw new CommandFailure(ExitCode.USAGE, "--from: this command empties " + staged + "; move that directory first");
         }
     }
 
@@ -173,6 +185,7 @@ final class NewCluster {
     /** Creates the data directory of the first member of an application's group from a database, and says what to do next. */
     void importStore(Path source, Output output) {
         require("", "");
+        requireOutside(source);
         ImportedStore store;
         try {
             store = new ImportedStore(source, directory());
@@ -193,15 +206,15 @@ final class NewCluster {
             if (group.isEmpty()) {
                 DirectoryOfNewCluster.create(
                         directory(), config.clusterId(), config.nodeId(), first, config.encryption(), state);
-            } else {
-                // An earlier order must not find half of this data.
-                GroupFiles.forgetRestore(config.dataDirectory(), group);
-                DirectoryOfNewCluster.createOnHost(
-                        directory(), config.clusterId(), member(), first, config.encryption(), state);
+                return;
             }
+            Path host = config.dataDirectory();
+            Optional<byte[]> unfinished = GroupFiles.restoreIn(host, group);
+            // An earlier order must not find half of this data.
+            GroupFiles.discardRestore(host, group);
+            DirectoryOfNewCluster.createOnHost(directory(), config.clusterId(), member(), first, config.encryption(), state);
             if (isStaged()) {
-                Path host = config.dataDirectory();
-                Restore order = Restore.of(GroupFiles.entryIn(host, group), first.configuration(), UUID.randomUUID());
+                Restore order = Restore.of(GroupFiles.entryIn(host, group), unfinished, first.configuration(), UUID.randomUUID());
                 GroupFiles.orderRestore(host, group, order.encode());
             }
         } catch (DataDirectoryException e) {
@@ -244,7 +257,7 @@ final class NewCluster {
                     "The data waits in " + directory() + ".",
                     "At its next start, host " + config.nodeId() + " makes it group '" + group
                             + (replaces
-                                    ? "', and all hosts erase their replicas of that name"
+                                    ? "' if the application can open it, and all hosts move their replicas of that name to replaced/"
                                     : "', unless the name is taken")
                             + ". To cancel, delete that directory before.");
         }
@@ -254,7 +267,10 @@ final class NewCluster {
                         + "cluster '" + config.clusterId() + "', with " + state + ".",
                 "Start the application there with clusterId(\"" + config.clusterId() + "\") and the data directory "
                         + config.dataDirectory() + ".",
-                "Then start the other members with that cluster ID, with join(), and without their former data. For each:",
+                group.isEmpty()
+                        ? "Then start the other members with that cluster ID, with join(), and without their former data. For each:"
+                        : "The other hosts of that cluster keep their data directories, which hold their other groups. To give one a"
+                                + " replica, call join(\"" + group + "\") on it, or run:",
                 "  balsa member add NODE HOST:PORT" + options,
                 "  balsa member promote NODE" + options);
     }

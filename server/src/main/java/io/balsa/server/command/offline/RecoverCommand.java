@@ -39,8 +39,8 @@ public final class RecoverCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "CONFIG",
             required = true,
-            description = "Configuration file of the new cluster's first node. It needs a new cluster.id and a missing "
-                    + "or empty data directory.")
+            description = "Configuration file of the new cluster's first node. Without --group, it needs a new "
+                    + "cluster.id and a missing or empty data directory.")
     private Path config;
 
     @Option(
@@ -63,6 +63,7 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         NewCluster cluster = new NewCluster(config, group).replacing(replaces);
         Path directory = directory();
+        cluster.requireOutside(directory);
         SurvivingNode node = new SurvivingNode(directory, cluster.config().encryption());
         cluster.require(node.clusterId(), StoppedGroup.nameOf(directory));
         if (StoppedGroup.hasStoreOrSharedLog(directory)) {

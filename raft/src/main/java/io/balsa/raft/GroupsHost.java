@@ -392,8 +392,10 @@ final class GroupsHost implements AutoCloseable {
 
     private void load(String group, NodeId id, Path path, Replica<?> replica) {
         try (OpenParts own = new OpenParts(description.nameOf(group))) {
-            DataDirectory directory = own.keep("data directory", DataDirectory.openOfGroup(path, settings.clusterId, id));
-            SnapshotStorage snapshots = own.keep("snapshots", directory.useKeys(settings.encryption).openSnapshots());
+            DataDirectory directory =
+                    own.keep("data directory", DataDirectory.openOfGroup(path, settings.clusterId, id));
+            SnapshotStorage snapshots =
+                    own.keep("snapshots", directory.useKeys(settings.encryption).openSnapshots());
             if (snapshots.latest().isEmpty()) {
                 throw new StorageException(path + " has no intact snapshot");
             }

@@ -46,7 +46,8 @@ public final class Hosts {
      * groups whose restore has not finished, and this host's failed restores and replicas. The texts are for people. May wait for the disk.
      */
     public List<String> problems() {
-        return Stream.concat(HostsView.of(own.catalog()).problems().stream(), own.failedReplicas().stream()).toList();
+        return Stream.concat(HostsView.of(own.catalog()).problems().stream(), own.failedReplicas().stream())
+                .toList();
     }
 
     /**

@@ -119,7 +119,9 @@ class FailedRestoresTest {
             super(directory);
             check(host, get());
             replica = host + "/" + group;
-            assertThat(openStores.add(replica)).as("a member has one open store").isTrue();
+            assertThat(openStores.add(replica))
+                    .as("a member has one open store")
+                    .isTrue();
         }
 
         @Override
@@ -188,12 +190,15 @@ class FailedRestoresTest {
     }
 
     private void assertServes(String host, String text) {
-        assertThat(replica(host, "a").read(state -> ((Supplier<?>) state).get().toString()).join())
+        assertThat(replica(host, "a")
+                        .read(state -> ((Supplier<?>) state).get().toString())
+                        .join())
                 .isEqualTo(text);
     }
 
     private void assertAllServe(String text) {
-        await().untilAsserted(() -> hosts.keySet().forEach(id -> assertThat(problems(id)).isEmpty()));
+        await().untilAsserted(() ->
+                hosts.keySet().forEach(id -> assertThat(problems(id)).isEmpty()));
         for (String id : hosts.keySet()) {
             await().until(() -> replica(id, "a").status().voters().size() == hosts.size());
             assertServes(id, text);
@@ -287,7 +292,9 @@ class FailedRestoresTest {
 
         restore("n3", "n3/replaced/group-a/latest").join();
         assertAllServe("tea buttermilk");
-        THREE.forEach(id -> assertThat(data.resolve(id + "/replaced/group-a").toFile().list()).containsExactly("latest"));
+        THREE.forEach(
+                id -> assertThat(data.resolve(id + "/replaced/group-a").toFile().list())
+                        .containsExactly("latest"));
 
         close("n2");
         n1.delete("a").join();
@@ -383,12 +390,45 @@ class FailedRestoresTest {
 
         // As after a crash in the middle of the log's copy.
         Files.delete(obstacle);
-        Files.createFile(Files.createDirectories(obstacle.resolve("group-a/latest/logs")).resolve("node.properties"));
+        Files.createFile(
+                Files.createDirectories(obstacle.resolve("group-a/latest/logs")).resolve("node.properties"));
         open("n1");
         await().until(() -> !Files.exists(data.resolve("n1/restores/a.group")));
         assertAllServe("legacy");
         restore("n1", "n1/replaced/group-a/latest").join();
         assertAllServe("tea buttermilk");
+    }
+
+    @Test
+    @Tag("full")
+    void dataThatIsDeletedAfterItsTrialStartsNoEmptyGroup() throws IOException {
+        start(ONE, Kind.MEMORY, Kind.MEMORY);
+        Path obstacle = Files.createFile(data.resolve("n1/replaced"));
+        CompletableFuture<Void> call = restore("n1", "b.backup");
+        await().until(() -> hosts.get("n1").list().isEmpty());
+        StoreDirectory.delete(data.resolve("n1/restores/group-a"));
+        Files.delete(obstacle);
+        assertFails(call, OutcomeUnknownException.class, "was cancelled");
+
+        restore("n1", "n1/replaced/group-a/latest").join();
+        assertAllServe("tea buttermilk");
+    }
+
+    /** Earlier versions leave the order of a replica that can't start. */
+    @Test
+    void anOrderWhoseReplicaNeverStartsGivesWayToAGoodBackup() throws IOException {
+        start(ONE, Kind.DISK, Kind.DISK);
+        Path order = data.resolve("n1/restores/a.group");
+        // The trial saves the order, and each later start fails because that copy exists.
+        onLegacy = host -> Files.copy(order, data.resolve("order"));
+        assertFails(restore("n1", "b.backup"), OutcomeUnknownException.class, "did not start");
+        close("n1");
+        Files.copy(data.resolve("order"), order);
+
+        open("n1");
+        assertThat(problems("n1")).contains("has failed to start");
+        restore("n1", "a.backup").join();
+        assertAllServe("tea");
     }
 
     @Test

@@ -68,6 +68,9 @@ class RestoreRulesTest {
             if (Files.exists(directory.resolve("words"))) {
                 words = Files.readString(directory.resolve("words"));
             }
+            if (words.contains("legacy")) {
+                throw new IOException("unsupported format");
+            }
             if (Files.exists(directory.resolve("position"))) {
                 position = Files.readAllBytes(directory.resolve("position"));
             }
@@ -430,6 +433,70 @@ class RestoreRulesTest {
         Awaitility.await().until(() -> !Files.exists(path("n1/restores/teas.group")));
         second.join("teas").join();
         assertThat(add(second.group("teas", Store.class).orElseThrow(), "salt")).isEqualTo("tea milk salt");
+    }
+
+    @Test
+    void anOrderThatFailsIsReportedAndOneThatSucceedsIsUndone() throws Exception {
+        List<RaftGroups> hosts = IDS.stream().map(this::host).toList();
+        hosts.get(0).create("teas", IDS).join();
+        hosts.get(0).create("old", List.of("n1")).join();
+        RaftGroup<Store> teas = hosts.get(0).group("teas", Store.class).orElseThrow();
+        add(teas, "tea");
+        add(hosts.get(0).group("old", Store.class).orElseThrow(), "legacy");
+        hosts.get(0).backup(temporary).join();
+        hosts.get(0).delete("old").join();
+
+        hosts.get(2).close();
+        make("shop", "n3", "backup restore --group=teas --replace", "old.backup")
+                .succeeded();
+        try (RaftGroups failed = host("n3")) {
+            Awaitility.await().until(() -> failed.hosts().problems().toString().contains("unsupported format"));
+            Awaitility.await().until(() -> balsa("health", "n1").out().contains("unsupported format"));
+            assertThat(add(teas, "milk")).isEqualTo(" tea milk");
+        }
+        assertThat(make("shop", "n3", "data import --group=teas-2 --from", "n3/restores/group-teas-2/state")
+                        .err())
+                .contains("move that directory first");
+
+        make("shop", "n3", "backup restore --group=teas --replace", "teas.backup")
+                .succeeded();
+        assertThat(addAfterOrder("n3", "salt")).isEqualTo(" tea salt");
+
+        hosts.get(0).close();
+        make("shop", "n1", "recover --yes --group=teas --replace --from", "n1/replaced/group-teas/latest")
+                .succeeded();
+        assertThat(addAfterOrder("n1", "rice")).isEqualTo(" tea milk rice");
+    }
+
+    private String addAfterOrder(String id, String word) {
+        RaftGroups host = host(id);
+        Awaitility.await().until(() -> !Files.exists(path(id + "/restores/teas.group")));
+        balsa("health --wait 1m", id).succeeded();
+        return add(host.group("teas", Store.class).orElseThrow(), word);
+    }
+
+    @Test
+    void anImportLeavesTheOtherGroupsAloneAndIsReportedIfItDoesNotOpen() throws Exception {
+        List<RaftGroups> hosts = IDS.stream().map(this::host).toList();
+        hosts.get(1).create("other", List.of("n2")).join();
+        RaftGroup<Store> other = hosts.get(1).group("other", Store.class).orElseThrow();
+        add(other, "rice");
+        hosts.get(0).close();
+        assertThat(make("shop", "n1", "data import --group=teas --from", "db").succeeded())
+                .contains("keep their data directories", "join(\"teas\")")
+                .doesNotContain("without their former data");
+        Files.writeString(path("db/words"), "legacy");
+        make("shop", "n1", "data import --group=old --from", "db").succeeded();
+
+        RaftGroups first = host("n1");
+        assertThat(first.hosts().problems()).anyMatch(problem -> problem.contains("unsupported format"));
+        Awaitility.await().until(() -> hosts.get(1).placement().containsKey("teas"));
+        hosts.get(1).join("teas").join();
+        balsa("member add n3 " + address("n3") + " --group teas", "n1").succeeded();
+        balsa("member promote n3 --group teas", "n1").succeeded();
+        assertThat(add(hosts.get(1).group("teas", Store.class).orElseThrow(), "milk"))
+                .isEqualTo("tea milk");
+        assertThat(add(other, "salt")).isEqualTo(" rice salt");
     }
 
     @Tag("full")

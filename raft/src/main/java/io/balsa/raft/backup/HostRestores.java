@@ -159,7 +159,9 @@ public final class HostRestores {
         if (attempt != null && attempt.order.isFor(entry)) {
             files.useRestored(group);
         }
-        if (Restore.isFirstReplica(entry) && !Files.exists(files.directoryOf(group)) && !files.logs().has(group)) {
+        if (Restore.isFirstReplica(entry)
+                && !Files.exists(files.directoryOf(group))
+                && !files.logs().has(group)) {
             throw new StorageException("the restore of group '" + group + "' was cancelled; restore it again");
         }
     }
@@ -170,8 +172,8 @@ public final class HostRestores {
         attempts.values().forEach(attempt -> attempt.delay.ifPresent(problems::add));
         files.restoreFailures().forEach((group, lines) -> {
             if (lines.get(0).equals(Long.toString(catalog.revisionOf(group)))) {
-                problems.add("host " + settings.id + ": " + lines.get(1) + ". To clear this, restore the group again, or delete "
-                        + GroupFiles.restoredIn(data, group));
+                problems.add("host " + settings.id + ": " + lines.get(1)
+                        + ". To clear this, restore the group again, or delete " + GroupFiles.restoredIn(data, group));
             }
         });
         return problems;

@@ -132,8 +132,12 @@ public final class CatalogCalls {
             }
             return begun == null
                     ? rejected("the hosts that it needs did not respond " + when + why)
-                    : new OutcomeUnknownException("the call to " + what + " did not finish " + when + why
-                            + ". The hosts continue with it, and repeating the call waits for that");
+                    : new OutcomeUnknownException(
+                            "the call to " + what + " did not finish " + when + why + afterTimeout());
+        }
+
+        String afterTimeout() {
+            return ". The hosts continue with it, and repeating the call waits for that";
         }
     }
 
@@ -314,6 +318,11 @@ public final class CatalogCalls {
             }
         }
 
+        @Override
+        String afterTimeout() {
+            return ". This host continues with it";
+        }
+
         private boolean isOvertaken(Incarnation known) {
             return known.number() >= wanted.number() && !(known.isLive() && known.isSameGroup(wanted));
         }
@@ -389,7 +398,8 @@ public final class CatalogCalls {
             for (NodeId former : order.former().voters()) {
                 NodeId host = Incarnation.hostOf(former);
                 if (catalog.roster().takesReplicas(host) && !name.known.hosts().contains(host)) {
-                    name.known = name.known.with(new Move(catalog.roster().idOf(host), addressOf(host), Optional.empty()));
+                    name.known =
+                            name.known.with(new Move(catalog.roster().idOf(host), addressOf(host), Optional.empty()));
                 }
             }
             catalog.advance(name);
@@ -402,7 +412,8 @@ public final class CatalogCalls {
                         + ". Remove the cause and restart this host; or " + Restore.WAY_BACK);
             }
             // It may have moved away already.
-            return catalog.host.running(group).isPresent() || name.saved.replica().isEmpty();
+            return catalog.host.running(group).isPresent()
+                    || name.saved.replica().isEmpty();
         }
 
         @Override
@@ -410,8 +421,9 @@ public final class CatalogCalls {
             if (whyFailed.isPresent()) {
                 throw failure(whyFailed.get());
             } else if (name.isOnTrial) {
-                onTimeout.accept(new OutcomeUnknownException("the application has not opened the restored data of group '"
-                        + group + "' yet, and this host's replica is stopped until it has"));
+                onTimeout.accept(
+                        new OutcomeUnknownException("the application has not opened the restored data of group '"
+                                + group + "' yet, and this host's replica is stopped until it has"));
             } else {
                 onTimeout.accept(gaveUp(name, "yet"));
                 restartReplica(name);

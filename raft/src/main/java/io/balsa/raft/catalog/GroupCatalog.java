@@ -481,7 +481,8 @@ public final class GroupCatalog {
     /** Whether a deletion is about to be saved. The tombstone of a replaced group is none, since earlier versions write it in a restore. */
     private static boolean hasDeletedRestored(Name name) {
         Incarnation saved = name.saved.incarnation();
-        boolean isOnlyFreed = saved.phase() == Phase.REPLACING && name.known.equals(Incarnation.tombstone(saved.number()));
+        boolean isOnlyFreed =
+                saved.phase() == Phase.REPLACING && name.known.equals(Incarnation.tombstone(saved.number()));
         return name.known.phase() == Phase.DELETING
                 || (saved.keepsReplaced() && !name.known.keepsReplaced() && !isOnlyFreed);
     }

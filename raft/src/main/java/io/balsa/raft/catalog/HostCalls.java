@@ -33,7 +33,8 @@ public final class HostCalls {
     private static final int CONNECT_TICKS = 10;
 
     private static final String NOT_SYNCED =
-            "the hosts don't agree on their groups yet; if two have created one name at once, delete it";
+            "the hosts don't agree on their groups yet; if two have created one name at once, delete it;"
+                    + " if two have restored it, restore it again";
 
     /** Hears how many replicas are in place. Called with the catalog's lock held. */
     public interface Progress {

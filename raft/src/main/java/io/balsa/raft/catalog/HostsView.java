@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param hostProblems why hosts don't work, with the way out
  * @param restoreProblems the failed and overdue restores of the host that reports, which no other knows of
  */
-public record HostsView(String self, List<Host> hosts, List<Group> groups, List<String> hostProblems, List<String> restoreProblems) {
+public record HostsView(
+        String self, List<Host> hosts, List<Group> groups, List<String> hostProblems, List<String> restoreProblems) {
     /** A host, whose state is {@code active}, {@code draining}, {@code unlisted} or {@code removed}. */
     public record Host(String name, String address, String state, boolean isUp, int replicas) {}
 
@@ -60,7 +61,8 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
                                             + " belongs to another cluster with the same clusterId, and is ignored. Correct the lists;"
                                             + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
             catalog.names().forEach(name -> name.conflict(catalog.self).ifPresent(problems::add));
-            catalog.names().forEach(name -> Restore.whatIsMissing(name, catalog.roster()).ifPresent(problems::add));
+            catalog.names().forEach(name -> Restore.whatIsMissing(name, catalog.roster())
+                    .ifPresent(problems::add));
             List<Group> groups = catalog.names().stream()
                     .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE)
                     .map(name -> groupOf(catalog, name, up))
@@ -117,7 +119,7 @@ public record HostsView(String self, List<Host> hosts, List<Group> groups, List<
     /** Those of the hosts, and then those of the groups. */
     public List<String> problems() {
         return Stream.concat(
-Stream.concat(hostProblems.stream(), restoreProblems.stream()),
+                        Stream.concat(hostProblems.stream(), restoreProblems.stream()),
                         groups.stream()
                                 .filter(group -> !group.missing().isEmpty())
                                 .map(group ->
@@ -158,7 +160,7 @@ Stream.concat(hostProblems.stream(), restoreProblems.stream()),
                             .map(group -> new Group(NodeId.of(group[1]).value(), names(group[2]), names(group[3])))
                             .toList(),
                     ofKind(lines, "problem").map(problem -> problem[1]).toList(),
-ofKind(lines, "restore").map(problem -> problem[1]).toList());
+                    ofKind(lines, "restore").map(problem -> problem[1]).toList());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("the list of hosts is malformed", e);
         }

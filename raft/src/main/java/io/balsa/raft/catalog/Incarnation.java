@@ -55,7 +55,7 @@ public record Incarnation(
     public Incarnation {
         properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
         moves = moves.stream()
-                .filter(move -> phase == Phase.ACTIVE && !move.isOver(members))
+                .filter(move -> (phase == Phase.ACTIVE || phase == Phase.REPLACING) && !move.isOver(members))
                 .distinct()
                 .sorted(Move.ORDER)
                 .toList();

@@ -88,16 +88,19 @@ final class LeaderSteps {
         long coming = added.stream()
                 .filter(id -> !catalog.isLost(name, id) && catalog.roster().takesReplicas(Incarnation.hostOf(id)))
                 .count();
-        boolean holdsUpDrain = catalog.roster().host(Incarnation.hostOf(learner)).state() == Roster.State.DRAINING
-                && spareHosts(name).isEmpty();
+        boolean holdsUpDrain =
+                catalog.roster().host(Incarnation.hostOf(learner)).state() == Roster.State.DRAINING
+                        && spareHosts(name).isEmpty();
         return added.contains(learner)
-                && name.known.voters().size() + coming < Restore.formerHosts(name.known).size()
+                && name.known.voters().size() + coming
+                        < Restore.formerHosts(name.known).size()
                 && !holdsUpDrain;
     }
 
     private List<NodeId> spareHosts(Name name) {
         return catalog.roster().members().stream()
-                .filter(host -> catalog.roster().takesReplicas(host) && !name.known.hosts().contains(host))
+                .filter(host -> catalog.roster().takesReplicas(host)
+                        && !name.known.hosts().contains(host))
                 .toList();
     }
 
@@ -108,7 +111,8 @@ final class LeaderSteps {
                 .filter(roster::takesReplicas)
                 .or(() -> spareHosts(name).stream()
                         .filter(catalog.responded(name)::contains)
-                        .min(Comparator.comparingInt(host -> catalog.namesOn(host).size())))
+                        .min(Comparator.comparingInt(
+                                host -> catalog.namesOn(host).size())))
                 .flatMap(host -> roster.nextReplicaOn(host, members)
                         .map(next -> new Move(next, roster.host(host).address(), Optional.empty())));
     }

@@ -28,7 +28,8 @@ public record Restore(Incarnation wanted, Configuration former) {
     static final String PROPERTY = "\0restored";
 
     /** How to undo a restore. */
-    static final String WAY_BACK = "restore a backup, or the former data from replaced/ in the data directory of a former host";
+    static final String WAY_BACK =
+            "restore a backup, or the former data from replaced/ in the data directory of a former host";
 
     /**
      * Makes the order.
@@ -85,9 +86,7 @@ public record Restore(Incarnation wanted, Configuration former) {
         int former = formerHosts(known).size();
         List<String> added = known.addedVoters().stream().map(NodeId::name).toList();
         long hosts = roster.members().stream().filter(roster::takesReplicas).count();
-        // A member that was removed since then may be the operator's choice.
-        boolean isAsWanted =
-                added.isEmpty() && voters + known.members().removed().size() >= Math.min(former, hosts);
+        boolean isAsWanted = added.isEmpty() && (voters >= hosts || hasAddedAll(known));
         if (voters >= former || isAsWanted) {
             return Optional.empty();
         }
@@ -95,7 +94,18 @@ public record Restore(Incarnation wanted, Configuration former) {
                 + " voters that it had before its restore; "
                 + (added.isEmpty()
                         ? "call join(group) on other hosts"
+                                + (voters + known.members().removed().size() < former
+                                        ? ""
+                                        : ", or recover(group) to keep that number")
                         : added + " have not caught up. If they can't open its data, " + WAY_BACK));
+    }
+
+    /** Whether each former host has got a member. Only an operator removes one without a substitute. */
+    private static boolean hasAddedAll(Incarnation restored) {
+        return Stream.concat(restored.members().members().stream(), restored.members().removed().stream())
+                .map(Incarnation::hostOf)
+                .toList()
+                .containsAll(formerHosts(restored));
     }
 
     /** Whether this replica is the one that starts from the restored data. */

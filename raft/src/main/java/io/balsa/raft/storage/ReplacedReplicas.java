@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * The replicas of a host that restores have replaced. Each is laid out like the data directory of a stopped host with one group, so {@link
  * StoppedGroup} reads it. One thread at a time per group.
  *
- * <p>{@code replaced/group-NAME/latest} is the last one. If that took no command after its own restore, it may never have served, so {@code
+ * <p>{@code replaced/group-NAME/latest} is the last one. If that took no command or snapshot after its own restore, it may never have served, so {@code
  * earlier} keeps the last one that did. A failed restore can therefore be retried any number of times.
  */
 public final class ReplacedReplicas {
@@ -89,7 +89,11 @@ public final class ReplacedReplicas {
             Files.move(replica, GroupLayout.directoryOf(latest, group), StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.forceDirectory(latest);
             DurableFiles.forceDirectory(host);
-            LOG.info("a restore replaces group '{}'; its data up to entry {} stays in {}", group, log.lastIndex(), latest);
+            LOG.info(
+                    "a restore replaces group '{}'; its data up to entry {} stays in {}",
+                    group,
+                    log.lastIndex(),
+                    latest);
         } catch (IOException e) {
             throw DurableFiles.writeFailure("create", latest, e);
         }
@@ -121,7 +125,8 @@ public final class ReplacedReplicas {
             } else if (snapshots.latest().isEmpty()) {
                 return log.lastIndex() == 0 ? Content.NONE : Content.UNUSED;
             }
-            try (BufferedInputStream state = new BufferedInputStream(snapshots.read(snapshots.latest().orElseThrow()))) {
+            try (BufferedInputStream state =
+                    new BufferedInputStream(snapshots.read(snapshots.latest().orElseThrow()))) {
                 return FormerLog.ownerAt(state).isPresent() ? Content.UNUSED : Content.USED;
             }
         } catch (IOException | StorageException | DataDirectoryException corrupt) {
@@ -136,7 +141,8 @@ public final class ReplacedReplicas {
                 .orElseThrow(() -> new IOException("can't read the owner of " + GroupLayout.logsOf(host)));
         NodeId id = NodeId.of(owner.nodeId());
         DataDirectory.open(target, owner.clusterId(), id).close();
-        DirectoryIdentity.create(target, owner.clusterId(), id, KeyUses.of(keys), HexFormat.of().parseHex(logs.storeId()));
+        DirectoryIdentity.create(
+                target, owner.clusterId(), id, KeyUses.of(keys), HexFormat.of().parseHex(logs.storeId()));
         try (DataDirectory directory = DataDirectory.open(target, owner.clusterId(), id);
                 SharedGroupLogs shared = SharedGroupLogs.open(directory.useKeys(keys));
                 LogStorage copy = shared.of(group, logs.storeIdOf(group).orElseThrow())) {

@@ -28,7 +28,7 @@ final class ImportCommand implements Callable<Integer> {
             paramLabel = "CONFIG",
             required = true,
             description = "Configuration file of the first member. Without --group, it needs a missing or empty data "
- + "directory.")
+                    + "directory.")
     private Path config;
 
     @Option(

@@ -39,9 +39,8 @@ import java.util.UUID;
  * cluster can know, since fencing tokens, revisions and session ids are log indexes.
  */
 final class NewCluster {
-    static final String REPLACE =
-            "With --group: keep the name and the cluster ID. At its next start, this host opens "
-                    + "the data, and then replaces that group on all hosts. They keep its former data in replaced/.";
+    static final String REPLACE = "With --group: keep the name and the cluster ID. At its next start, this host opens "
+            + "the data, and then replaces that group on all hosts. They keep its former data in replaced/.";
 
     private final Path file;
     private final ServerConfig config;
@@ -128,7 +127,8 @@ final class NewCluster {
         }
         try {
             // Staged data without an order is left from a restore that has failed.
-            if (!isStaged() || GroupFiles.restoreIn(config.dataDirectory(), group).isPresent()) {
+            if (!isStaged()
+                    || GroupFiles.restoreIn(config.dataDirectory(), group).isPresent()) {
                 DirectoryOfNewCluster.requireEmpty(directory());
             }
         } catch (DataDirectoryException e) {
@@ -138,9 +138,12 @@ final class NewCluster {
 
     /** Rejects a source among the data of a failed restore, which the new data replaces. */
     void requireOutside(Path source) {
-        Path staged = GroupFiles.restoredIn(config.dataDirectory(), group).toAbsolutePath().normalize();
+        Path staged = GroupFiles.restoredIn(config.dataDirectory(), group)
+                .toAbsolutePath()
+                .normalize();
         if (!group.isEmpty() && source.toAbsolutePath().normalize().startsWith(staged)) {
-            throw new CommandFailure(ExitCode.USAGE, "--from: this command empties " + staged + "; move that directory first");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--from: this command empties " + staged + "; move that directory first");
         }
     }
 
@@ -212,9 +215,11 @@ final class NewCluster {
             Optional<byte[]> unfinished = GroupFiles.restoreIn(host, group);
             // An earlier order must not find half of this data.
             GroupFiles.discardRestore(host, group);
-            DirectoryOfNewCluster.createOnHost(directory(), config.clusterId(), member(), first, config.encryption(), state);
+            DirectoryOfNewCluster.createOnHost(
+                    directory(), config.clusterId(), member(), first, config.encryption(), state);
             if (isStaged()) {
-                Restore order = Restore.of(GroupFiles.entryIn(host, group), unfinished, first.configuration(), UUID.randomUUID());
+                Restore order = Restore.of(
+                        GroupFiles.entryIn(host, group), unfinished, first.configuration(), UUID.randomUUID());
                 GroupFiles.orderRestore(host, group, order.encode());
             }
         } catch (DataDirectoryException e) {

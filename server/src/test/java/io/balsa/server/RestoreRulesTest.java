@@ -443,7 +443,7 @@ class RestoreRulesTest {
         RaftGroup<Store> teas = hosts.get(0).group("teas", Store.class).orElseThrow();
         add(teas, "tea");
         add(hosts.get(0).group("old", Store.class).orElseThrow(), "legacy");
-        hosts.get(0).backup(temporary).join();
+        balsa("backup save --all-groups " + temporary, "n1").succeeded();
         hosts.get(0).delete("old").join();
 
         hosts.get(2).close();

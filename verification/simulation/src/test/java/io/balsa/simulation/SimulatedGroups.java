@@ -1,5 +1,8 @@
 package io.balsa.simulation;
 
+import static io.balsa.simulation.HostNetwork.FIRST;
+import static io.balsa.simulation.HostNetwork.IDS;
+
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
@@ -17,9 +20,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Simulates three hosts that grow to five. Groups are created, moved and deleted, and hosts are drained, removed and added again, while they
@@ -27,11 +27,6 @@ import java.util.stream.Stream;
  * send commands to every replica, and each name must have one history. At the end all hosts must agree, and deleting must leave no data.
  */
 public final class SimulatedGroups {
-    static final List<NodeId> IDS =
-            Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
-
-    static final List<NodeId> FIRST = IDS.subList(0, 3);
-
     private static final List<String> NAMES = List.of("a", "b");
     private static final long MILLI = 1_000_000;
     private static final long CHAOS_NANOS = 30_000 * MILLI;
@@ -39,14 +34,13 @@ public final class SimulatedGroups {
 
     private final World world;
     private final SplittableRandom random;
-    private final Map<NodeId, SimulatedHost> hosts = new TreeMap<>();
+    private final Map<NodeId, SimulatedHost> hosts;
+    private final HostNetwork network;
     private final Map<String, NameHistory> histories = new TreeMap<>();
-    private final Set<NodeId> partitioned = new HashSet<>();
 
     /** The hosts whose disks were lost at some time. */
     private final Set<NodeId> wiped = new TreeSet<>();
 
-    private int lossPercent;
     private long succeededCalls;
 
     /** The acknowledged commands of all groups that have had one name. */
@@ -105,6 +99,7 @@ public final class SimulatedGroups {
             // A response that was in flight may be older than a group that has only just begun.
             long target = world.nowNanos() - latestSinceNanos > 1_000 * MILLI ? latest : -1;
             deletions++;
+            network.invariants.deleted.add(name);
             return server.calls.delete(name).thenRun(() -> deleted = Math.max(deleted, target));
         }
 
@@ -118,9 +113,8 @@ public final class SimulatedGroups {
     private SimulatedGroups(long seed) {
         world = new World(seed, new Trace(0, Optional.empty()));
         random = world.random("groups");
-        lossPercent = random.nextInt(10);
-        // The first three begin with their own list, so a majority of theirs and one of all five need not overlap.
-        IDS.forEach(id -> hosts.put(id, new SimulatedHost(this, world, id, FIRST.contains(id) ? FIRST : IDS)));
+        network = new HostNetwork(world, random);
+        hosts = network.hosts;
         NAMES.forEach(name -> histories.put(name, new NameHistory(name)));
     }
 
@@ -153,25 +147,21 @@ public final class SimulatedGroups {
     private void play() {
         (random.nextBoolean() ? FIRST : IDS).forEach(id -> hosts.get(id).start());
         if (random.nextBoolean()) {
-            partitioned.addAll(List.of(any(FIRST), any(FIRST)));
+            network.partitioned.addAll(List.of(network.any(FIRST), network.any(FIRST)));
         }
-        repeat(CHAOS_NANOS, random.nextInt(2_000, 30_000), this::changeHosts);
-        repeat(Long.MAX_VALUE, 300, this::propose);
-        repeat(CHAOS_NANOS, 1_500, this::call);
-        repeat(CHAOS_NANOS, random.nextInt(1_000, 4_000), this::fault);
+        network.repeat(CHAOS_NANOS, random.nextInt(2_000, 30_000), this::changeHosts);
+        network.repeat(Long.MAX_VALUE, 300, this::propose);
+        network.repeat(CHAOS_NANOS, 1_500, this::call);
+        network.repeat(CHAOS_NANOS, random.nextInt(1_000, 4_000), network::fault);
         world.runUntil(CHAOS_NANOS);
 
-        lossPercent = 0;
-        partitioned.clear();
-        hosts.values().forEach(host -> {
-            host.crashWhileWriting(0);
-            host.start();
-        });
+        network.heal();
         // Longer than the timeout of the calls in flight.
         world.runUntil(CHAOS_NANOS + 6_000 * MILLI);
         SimulatedHost.Server first = hosts.get(IDS.get(0)).server().orElseThrow();
         // Each call also makes a drained or removed host active, and the leaders go on if it times out.
-        repeat(world.nowNanos() + 3_000 * MILLI, 1_000, () -> wiped.forEach(id -> count(replace(first, id, id))));
+        network.repeat(
+                world.nowNanos() + 3_000 * MILLI, 1_000, () -> wiped.forEach(id -> count(replace(first, id, id))));
         world.runUntil(world.nowNanos() + 9_000 * MILLI);
         for (NameHistory history : histories.values()) {
             if (hasLostMajority(history.name, first)) {
@@ -220,19 +210,6 @@ public final class SimulatedGroups {
                                         .isEmpty());
     }
 
-    private void repeat(long untilNanos, int maxMillis, Runnable action) {
-        world.after(random.nextLong(maxMillis * MILLI), () -> {
-            if (world.nowNanos() < untilNanos) {
-                action.run();
-                repeat(untilNanos, maxMillis, action);
-            }
-        });
-    }
-
-    private <T> T any(List<T> those) {
-        return those.get(random.nextInt(those.size()));
-    }
-
     private void propose() {
         hosts.values().stream()
                 .flatMap(host -> host.server().stream())
@@ -241,11 +218,11 @@ public final class SimulatedGroups {
     }
 
     private void call() {
-        String name = any(NAMES);
+        String name = network.any(NAMES);
         int kind = random.nextInt(10);
         // Often several at once, which compete.
         for (int calls = kind < 2 ? 1 : random.nextInt(1, 4); calls > 0; calls--) {
-            hosts.get(any(IDS)).server().ifPresent(server -> count(call(server, name, kind)));
+            hosts.get(network.any(IDS)).server().ifPresent(server -> count(call(server, name, kind)));
         }
     }
 
@@ -255,15 +232,15 @@ public final class SimulatedGroups {
             return histories.get(name).delete(server);
         } else if (kind < 4 || present.isEmpty()) {
             Set<NodeId> initial = new TreeSet<>();
-            for (int size = any(List.of(1, 1, 2, 3, 3)); initial.size() < size; ) {
-                initial.add(any(IDS));
+            for (int size = network.any(List.of(1, 1, 2, 3, 3)); initial.size() < size; ) {
+                initial.add(network.any(IDS));
             }
             return server.calls.create(name, initial, Map.of());
         }
         List<NodeId> others =
                 IDS.stream().filter(id -> !present.contains(id.value())).toList();
-        Optional<NodeId> from = kind == 4 ? Optional.empty() : Optional.of(NodeId.of(any(present)));
-        return server.calls.move(name, from, any(others.isEmpty() ? IDS : others), (index, last) -> {});
+        Optional<NodeId> from = kind == 4 ? Optional.empty() : Optional.of(NodeId.of(network.any(present)));
+        return server.calls.move(name, from, network.any(others.isEmpty() ? IDS : others), (index, last) -> {});
     }
 
     private void count(CompletableFuture<Void> call) {
@@ -276,16 +253,16 @@ public final class SimulatedGroups {
 
     /** One host may lose its disk, again and again. Two others are never removed, so a quorum of hosts is left. */
     private void changeHosts() {
-        NodeId host = any(IDS.subList(2, IDS.size()));
+        NodeId host = network.any(IDS.subList(2, IDS.size()));
         int kind = random.nextInt(8);
         if (kind < 2) {
             loseDisk(hosts.get(wiped.stream().findFirst().orElse(host)));
             return;
         }
-        hosts.get(any(IDS)).server().ifPresent(server -> {
+        hosts.get(network.any(IDS)).server().ifPresent(server -> {
             switch (kind) {
                 case 2 -> count(server.hostCalls.remove(host, (moved, total) -> {}));
-                case 3 -> count(replace(server, host, any(IDS)));
+                case 3 -> count(replace(server, host, network.any(IDS)));
                 case 4 -> count(server.hostCalls.add(host, host + ":7000"));
                 default -> wiped.forEach(id -> count(replace(server, id, id)));
             }
@@ -296,44 +273,5 @@ public final class SimulatedGroups {
         wiped.add(host.id);
         host.loseDisk();
         host.start();
-    }
-
-    /** The other running hosts on the same side of the partition. */
-    Stream<SimulatedHost> reachedBy(NodeId id) {
-        return hosts.values().stream()
-                .filter(host -> !host.id.equals(id) && host.server().isPresent())
-                .filter(host -> partitioned.contains(id) == partitioned.contains(host.id));
-    }
-
-    private void fault() {
-        SimulatedHost host = hosts.get(any(IDS));
-        switch (random.nextInt(7)) {
-            case 0 -> host.crash();
-            case 1 -> host.crashWhileWriting(random.nextInt(1, 8));
-            case 2, 6 -> {
-                partitioned.clear();
-                partitioned.addAll(List.of(any(IDS), any(IDS)));
-            }
-            case 3 -> partitioned.clear();
-            default ->
-                hosts.values().stream().filter(any -> random.nextInt(4) > 0).forEach(SimulatedHost::start);
-        }
-    }
-
-    /** Carries a message to the process that runs on a host when it arrives, or loses it. */
-    void carry(NodeId from, NodeId to, boolean mayRepeat, Consumer<SimulatedHost.Server> delivery) {
-        if (partitioned.contains(from) == partitioned.contains(to) && random.nextInt(100) >= lossPercent) {
-            SimulatedHost sender = hosts.get(from);
-            SimulatedHost receiver = hosts.get(to);
-            BooleanSupplier isConnected = () -> sender.accepts(receiver) && receiver.accepts(sender);
-            boolean wasConnected = isConnected.getAsBoolean();
-            Runnable arrival = () -> receiver.server()
-                    .filter(server -> wasConnected && isConnected.getAsBoolean())
-                    .ifPresent(server -> server.run(delivery));
-            world.after(random.nextLong(random.nextInt(50) == 0 ? 300 * MILLI : 20 * MILLI), arrival);
-            if (mayRepeat && random.nextInt(100) < lossPercent) {
-                world.after(random.nextLong(8_000 * MILLI), arrival);
-            }
-        }
     }
 }

@@ -25,6 +25,18 @@ class SimulatedGroupsTest {
     }
 
     @Test
+    void noRestoreLosesDataOrVotersSilently() {
+        long seeds = Long.getLong("balsa.simulation.groupSeeds", 25);
+        long restores = 0;
+        for (long seed = 1; seed <= seeds; seed++) {
+            SimulationResult result = SimulatedGroupRestores.run(seed);
+            assertThat(result.violation()).as("seed %d", seed).isEmpty();
+            restores += result.operations();
+        }
+        assertThat(restores).isGreaterThan(seeds);
+    }
+
+    @Test
     void noEditedListBootstrapsASecondGroup() {
         long groups = 0;
         for (long seed = 1; seed <= 50; seed++) {
@@ -38,5 +50,6 @@ class SimulatedGroupsTest {
     @Test
     void aSeedAlwaysTakesTheSameCourse() {
         assertThat(SimulatedGroups.run(1)).isEqualTo(SimulatedGroups.run(1));
+        assertThat(SimulatedGroupRestores.run(1)).isEqualTo(SimulatedGroupRestores.run(1));
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
 import io.balsa.raft.catalog.HostCalls;
 import io.balsa.raft.catalog.Incarnation;
+import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
@@ -27,25 +28,28 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** One machine of {@link SimulatedGroups}: its disk, and a process with Balsa's catalog and a whole node per replica. */
+/** One machine of a {@link HostNetwork}: its disk, and a process with Balsa's catalog and a whole node per replica. */
 final class SimulatedHost {
     private static final long MILLI = 1_000_000;
     private static final String FIRST_DISK = "00";
 
     final NodeId id;
 
-    private final SimulatedGroups cluster;
+    private final HostNetwork cluster;
     private final World world;
     private final SplittableRandom random;
     private final SimulatedClock clock;
     private final Map<String, byte[]> entries = new TreeMap<>();
     private final Map<String, Data> data = new TreeMap<>();
     private final Set<NodeId> listed;
+    private final Map<String, Order> orders = new TreeMap<>();
+    private final Set<String> setAside = new TreeSet<>();
 
     /** The disks that this host accepts, besides the first one of each peer. */
     private final Map<NodeId, String> admitted = new TreeMap<>();
@@ -54,12 +58,28 @@ final class SimulatedHost {
     private String disk = FIRST_DISK;
     private Server server;
     private int writesUntilCrash;
+    private boolean isDead;
+
+    private record Order(Restore restore, SimulatedBackup backup) {}
 
     /** @param owner the incarnation and the id of the replica that has written it */
     private record Data(
-            String owner, MemoryLogStorage log, MemoryHardStateStorage votes, MemorySnapshotStorage snapshots) {}
+            long number,
+            String owner,
+            MemoryLogStorage log,
+            MemoryHardStateStorage votes,
+            MemorySnapshotStorage snapshots) {
+        Configuration members() {
+            return log.configurations().stream()
+                    .reduce((earlier, later) -> later)
+                    .map(entry -> Configuration.decode(entry.payload()))
+                    .or(() -> snapshots.latest().map(latest -> latest.metadata().configuration()))
+                    .or(votes::loadFounders)
+                    .orElse(Configuration.EMPTY);
+        }
+    }
 
-    SimulatedHost(SimulatedGroups cluster, World world, NodeId id, List<NodeId> listed) {
+    SimulatedHost(HostNetwork cluster, World world, NodeId id, List<NodeId> listed) {
         this.listed = Set.copyOf(listed);
         this.cluster = cluster;
         this.world = world;
@@ -77,10 +97,28 @@ final class SimulatedHost {
         return data.keySet();
     }
 
+    /** Whether the disk has neither a replica nor replaced data. */
+    boolean isEmpty() {
+        return data.isEmpty() && setAside.isEmpty();
+    }
+
+    /** It does not start again on this disk. */
+    void die() {
+        crash();
+        isDead = true;
+    }
+
+    boolean isDead() {
+        return isDead;
+    }
+
     void start() {
-        if (server == null) {
+        if (server == null && !isDead) {
             server = new Server();
             server.catalog.replicas().forEach(server::startNow);
+            orders.forEach((group, order) -> {
+                CompletableFuture<?> unused = server.carryOut(group, order);
+            });
             server.tick();
         }
     }
@@ -89,8 +127,8 @@ final class SimulatedHost {
     private Set<NodeId> nextList() {
         return roster.filter(saved -> saved.epoch() > 0).isEmpty()
                 ? listed
-                : SimulatedGroups.IDS.stream()
-                        .filter(host -> host.equals(id) || SimulatedGroups.FIRST.contains(host) || random.nextBoolean())
+                : HostNetwork.IDS.stream()
+                        .filter(host -> host.equals(id) || HostNetwork.FIRST.contains(host) || random.nextBoolean())
                         .collect(Collectors.toSet());
     }
 
@@ -103,6 +141,9 @@ final class SimulatedHost {
         crash();
         entries.clear();
         data.clear();
+        orders.clear();
+        setAside.clear();
+        isDead = false;
         admitted.clear();
         roster = Optional.empty();
         disk = HexFormat.of().toHexDigits(random.nextLong());
@@ -124,17 +165,20 @@ final class SimulatedHost {
         final Incarnation incarnation;
         final String wireName;
         RaftNode node;
+        private final String group;
         private Configuration applied = Configuration.EMPTY;
         private Receiver receiver;
 
         Replica(String group, Incarnation incarnation) {
             this.incarnation = incarnation;
+            this.group = group;
             this.wireName = incarnation.wireName(group);
         }
 
         @Override
         public void onMembers(Configuration members) {
             applied = members;
+            cluster.invariants.onMembers(group, incarnation.number(), members);
         }
 
         @Override
@@ -159,6 +203,7 @@ final class SimulatedHost {
     /** One process, from its start to its crash. */
     final class Server implements CatalogHost, VirtualDuty.Host {
         final Map<String, Replica> replicas = new TreeMap<>();
+        final Set<String> failedStarts = new TreeSet<>();
         final GroupCatalog catalog = new GroupCatalog(
                 id, nextList(), false, true, this, roster, Map.copyOf(entries), List.copyOf(data.keySet()));
         final CatalogCalls calls = new CatalogCalls(catalog, Duration.ofSeconds(5));
@@ -204,17 +249,85 @@ final class SimulatedHost {
             return done;
         }
 
-        private Replica startNow(String group) {
+        /** Takes the steps of {@code HostRestores}, without files. */
+        CompletableFuture<Void> restore(String group, SimulatedBackup backup) {
+            return calls.checkRestore(group)
+                    .thenCompose(checked -> later(() -> stage(group, backup)))
+                    .thenCompose(call -> call);
+        }
+
+        private CompletableFuture<Void> stage(String group, SimulatedBackup backup) {
+            Optional<byte[]> unfinished = Optional.ofNullable(orders.get(group))
+                    .map(order -> order.restore().encode());
+            if (!calls.cancelRestore(group)) {
+                return CompletableFuture.failedFuture(new IllegalStateException("a trial is in flight"));
+            }
+            Restore restore = Restore.of(
+                    Optional.ofNullable(entries.get(group)),
+                    unfinished,
+                    Configuration.of(Map.of(catalog.roster().idOf(id), id + ":7000")),
+                    new UUID(0, random.nextLong()));
+            cluster.backups.put(restore.wanted().properties(), backup);
+            crashIfDue();
+            orders.put(group, new Order(restore, backup));
+            crashIfDue();
+            return carryOut(group, orders.get(group));
+        }
+
+        private CompletableFuture<Void> carryOut(String group, Order order) {
+            return calls.restore(
+                            group,
+                            order.restore(),
+                            () -> stop(group).thenCompose(any -> tryData(group, order)),
+                            delay -> {})
+                    .whenComplete((done, failure) -> {
+                        crashIfDue();
+                        orders.remove(group);
+                    });
+        }
+
+        private CompletableFuture<Optional<String>> tryData(String group, Order order) {
+            CompletableFuture<Optional<String>> whyNot = new CompletableFuture<>();
+            world.after(
+                    order.backup().trialMillis() * MILLI,
+                    () -> run(same -> {
+                        if (order.backup().opens()) {
+                            cluster.invariants.onTried(
+                                    group, order.restore().wanted().number());
+                        }
+                        whyNot.complete(order.backup().opens() ? Optional.empty() : Optional.of("unsupported format"));
+                    }));
+            return whyNot;
+        }
+
+        private boolean startNow(String group) {
             CatalogEntry entry = catalog.replica(group).orElseThrow();
             NodeId member = entry.replica().orElseThrow();
             String owner = entry.incarnation().number() + "/" + member.value();
-            Data own = data.computeIfAbsent(
-                    group,
-                    any -> new Data(
-                            owner, new MemoryLogStorage(), new MemoryHardStateStorage(), new MemorySnapshotStorage()));
+            Optional<SimulatedBackup> backup = cluster.backupOf(entry.incarnation());
+            Optional<Order> order = Optional.ofNullable(orders.get(group))
+                    .filter(any -> any.restore().isFor(entry));
+            if (!data.containsKey(group) && Restore.isFirstReplica(entry) && order.isEmpty()) {
+                failedStarts.add(group);
+                return false;
+            }
+            Data own = data.computeIfAbsent(group, any -> {
+                Data fresh = new Data(
+                        entry.incarnation().number(),
+                        owner,
+                        new MemoryLogStorage(),
+                        new MemoryHardStateStorage(),
+                        new MemorySnapshotStorage());
+                order.ifPresent(staged -> staged.backup().seed(entry.incarnation(), fresh.votes(), fresh.snapshots()));
+                return fresh;
+            });
             if (!own.owner().equals(owner)) {
                 throw world.fail(
                         "group-erased", owner + " of group " + group + " starts on the data of " + own.owner());
+            }
+            if (backup.filter(restored -> !restored.starts(entry)).isPresent()) {
+                failedStarts.add(group);
+                return false;
             }
             Replica replica = new Replica(group, entry.incarnation());
             replica.node = RaftNode.builder(member)
@@ -238,7 +351,7 @@ final class SimulatedHost {
             });
             replicas.put(group, replica);
             replica.node.start();
-            return replica;
+            return true;
         }
 
         @Override
@@ -301,6 +414,8 @@ final class SimulatedHost {
         public void save(String group, byte[] entry) {
             crashIfDue();
             entries.put(group, entry);
+            cluster.invariants.onEntry(catalog.roster().idOf(id), group);
+            cluster.invariants.onSuccessor(group, cluster.replicasBefore(group, catalog.revisionOf(group) / 2));
             crashIfDue();
         }
 
@@ -308,6 +423,7 @@ final class SimulatedHost {
         public void save(Roster next) {
             crashIfDue();
             roster = Optional.of(next);
+            cluster.invariants.onRoster(id, catalog.roster(), next);
             crashIfDue();
         }
 
@@ -324,6 +440,12 @@ final class SimulatedHost {
         @Override
         public CompletableFuture<Configuration> stop(String group) {
             return later(() -> {
+                failedStarts.remove(group);
+                if (!replicas.containsKey(group)) {
+                    return Optional.ofNullable(data.get(group))
+                            .map(Data::members)
+                            .orElse(Configuration.EMPTY);
+                }
                 RaftNode node = replicas.remove(group).node;
                 node.close();
                 return node.members();
@@ -332,12 +454,48 @@ final class SimulatedHost {
 
         @Override
         public CompletableFuture<?> erase(String group) {
+            return write(() -> Optional.ofNullable(data.remove(group))
+                    .ifPresent(erased -> cluster.invariants.onErase(id, group, erased.number())));
+        }
+
+        @Override
+        public CompletableFuture<?> setAside(String group) {
+            return write(() -> Optional.ofNullable(data.remove(group)).ifPresent(kept -> {
+                cluster.invariants.onSetAside(id, group, kept.number());
+                setAside.add(group);
+            }));
+        }
+
+        @Override
+        public boolean hasSetAside(String group) {
+            return setAside.contains(group);
+        }
+
+        @Override
+        public CompletableFuture<?> eraseSetAside(String group) {
+            return write(() -> {
+                cluster.invariants.onEraseSetAside(id, group);
+                setAside.remove(group);
+            });
+        }
+
+        private CompletableFuture<?> write(Runnable change) {
             return later(() -> {
                 crashIfDue();
-                data.remove(group);
+                change.run();
                 crashIfDue();
-                return group;
+                return change;
             });
+        }
+
+        @Override
+        public Optional<String> startFailure(String group) {
+            return Optional.of("its data does not open").filter(any -> failedStarts.contains(group));
+        }
+
+        @Override
+        public List<String> restoreProblems() {
+            return List.of();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.balsa.simulation.planted;
 import io.balsa.raft.SimulatedMemberLists;
 import io.balsa.simulation.Fault;
 import io.balsa.simulation.SimulatedDeadlines;
+import io.balsa.simulation.SimulatedGroupRestores;
 import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
@@ -46,6 +47,7 @@ final class BugSearch {
             case ROLLOUTS -> SimulatedRollouts.run(seed);
             case GROWTH -> SimulatedGrowth.run(seed);
             case GROUPS -> SimulatedGroups.run(seed);
+            case GROUP_RESTORES -> SimulatedGroupRestores.run(seed);
         };
     }
 

@@ -39,6 +39,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         STORES,
         PARTITIONS,
         GROUPS,
+        GROUP_RESTORES,
         GROWTH,
         RESTORES,
         ROLLOUTS,
@@ -68,6 +69,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("group ")) {
             return Scenario.GROUPS;
+        }
+        if (name.startsWith("replaced group ") || name.startsWith("roster ")) {
+            return Scenario.GROUP_RESTORES;
         }
         if (name.startsWith("sleeping group ")) {
             return Scenario.IDLE_GROUPS;

@@ -83,7 +83,7 @@ public final class DatabaseServer implements AutoCloseable {
         return url;
     }
 
-    /** @param options appended to the URL */
+    /** Appends the options to the URL. */
     public Connection connect(String options) throws SQLException {
         return DriverManager.getConnection(url + options);
     }

@@ -13,7 +13,10 @@ final class BulkUpdates {
     private static final WeakIdentityMap<Thread, BulkUpdates> ALL = new WeakIdentityMap<>();
     private static final AtomicLong CLOCK = new AtomicLong();
 
-    private final Map<String, Run> runs = new LinkedHashMap<>();
+    private final Map<Key, Run> runs = new LinkedHashMap<>();
+
+    /** A run under a lock may not count as the caller's, so it must not replace one that does. */
+    private record Key(String sql, boolean isLocked) {}
 
     /**
      * The last run of a statement.
@@ -38,10 +41,11 @@ final class BulkUpdates {
 
     synchronized void add(String statement) {
         String sql = statement.substring(0, Math.min(statement.length(), MAX_LENGTH));
-        Run last = runs.remove(sql);
         Held lock = CurrentLock.innermostLock();
+        Key key = new Key(sql, lock != null);
+        Run last = runs.remove(key);
         runs.put(
-                sql,
+                key,
                 new Run(
                         sql,
                         CLOCK.incrementAndGet(),

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.binder.internal.TenantIdBinder;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -21,7 +22,11 @@ import org.hibernate.persister.entity.EntityPersister;
  * @param statements of the session that has loaded it
  */
 record CollectionChange(
-        CollectionPersister mapping, SessionImplementor session, SessionStatements statements, OwnUpdates own) {
+        PersistentCollection<?> loaded,
+        CollectionPersister mapping,
+        SessionImplementor session,
+        SessionStatements statements,
+        OwnUpdates own) {
     enum Finding {
         NONE,
         /** Loading it again may give other elements than the caller's query would, so only its write is checked. */
@@ -133,16 +138,17 @@ record CollectionChange(
 
     private boolean isNarrowed(Collection<List<?>> stored) {
         EntityPersister type = elementType();
-        return statements.narrows(
-                mapping,
-                column -> type != null
-                        && IntStream.range(0, type.getPropertyTypes().length)
-                                .filter(i -> type.getPropertyTypes()[i].isEntityType()
-                                        && SessionStatements.columnsOf(type.getAttributeMapping(i))
-                                                .contains(column))
-                                .anyMatch(i -> stored.stream()
-                                        .allMatch(each ->
-                                                type.getValue(Hibernate.unproxy(AttributeValues.elementOf(each)), i)
+        return !LazyCollections.contains(loaded)
+                && statements.narrows(
+                        mapping,
+                        column -> type != null
+                                && IntStream.range(0, type.getPropertyTypes().length)
+                                        .filter(i -> type.getPropertyTypes()[i].isEntityType()
+                                                && SessionStatements.columnsOf(type.getAttributeMapping(i))
+                                                        .contains(column))
+                                        .anyMatch(i -> stored.stream()
+                                                .allMatch(each -> type.getValue(
+                                                                Hibernate.unproxy(AttributeValues.elementOf(each)), i)
                                                         != null)));
     }
 

@@ -5,6 +5,7 @@ import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -51,6 +52,8 @@ final class DetachedEntities
     private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
 
     private final LockedEntityTypes lockedTypes;
+    /** The types of which an entity was not remembered, and whether a merge has warned of that. */
+    private final Map<Class<?>, Boolean> skipped = new ConcurrentHashMap<>();
 
     private DetachedEntities(LockedEntityTypes lockedTypes) {
         this.lockedTypes = lockedTypes;
@@ -67,7 +70,7 @@ final class DetachedEntities
         /** The lock under which it is known to be current, or null. */
         Held readUnder = CurrentLock.innermostLock();
 
-        final long readTime = BulkUpdates.now();
+        long readTime = BulkUpdates.now();
         RowState read;
         Write write;
         /** Its last merge, unless an earlier one has committed. The snapshots of its collections are outdated by that. */
@@ -83,13 +86,15 @@ final class DetachedEntities
             this.read = new RowState(persister, attributes);
         }
 
-        OwnUpdates ownUpdates() {
+        OwnUpdates ownUpdates(String lock) {
             // An update of only some columns says nothing about the others.
             return OwnUpdates.since(
                     write != null && write.outcome.isCommitted && EntityRefresh.updatesAllColumns(persister)
                             ? Math.max(readTime, write.row.time())
                             : readTime,
-                    statements);
+                    statements,
+                    readUnder,
+                    lock);
         }
 
         boolean isMerged() {
@@ -168,7 +173,22 @@ final class DetachedEntities
     private boolean isWorthRemembering(Object entity, SessionImplementor session) {
         // Hibernate adds all results of a query before it reports the first.
         int size = session.getPersistenceContextInternal().getNumberOfManagedEntities();
-        return size <= MAX_CONTEXT || (size <= MAX_CONTEXT_FOR_LOCKED_TYPES && lockedTypes.contains(entity.getClass()));
+        if (size <= MAX_CONTEXT || (size <= MAX_CONTEXT_FOR_LOCKED_TYPES && lockedTypes.contains(entity.getClass()))) {
+            return true;
+        }
+        skipped.putIfAbsent(entity.getClass(), false);
+        return false;
+    }
+
+    private void warnIfSkipped(Class<?> type, SessionImplementor session) {
+        EntityPersister persister = session.getFactory().getMappingMetamodel().findEntityDescriptor(type);
+        if (persister != null && !persister.isVersioned() && skipped.replace(type, false, true)) {
+            LOG.warn(
+                    "a detached {} is saved unchecked under a @BalsaLock, probably since it was read with over {} other entities, so it may"
+                            + " overwrite a newer row; read it under the lock, or give it a @Version",
+                    persister.getEntityName(),
+                    MAX_CONTEXT);
+        }
     }
 
     /** Notes the row that an entity has just read or inserted. Null for an entity that needs no check. */
@@ -186,19 +206,26 @@ final class DetachedEntities
         return origin;
     }
 
-    /** Notes the row with which a lock has refreshed an entity. */
-    static void refreshed(Object entity, Object[] attributes) {
+    /**
+     * Notes the row with which a lock has refreshed an entity.
+     *
+     * @param isWhole false if the entity still lacks a change of the caller's own statements
+     */
+    static void refreshed(Object entity, Object[] attributes, boolean isWhole) {
         Origin origin = originOf(entity);
         if (origin != null) {
             origin.read = new RowState(origin.persister, attributes);
             origin.write = null;
+            if (isWhole) {
+                origin.readTime = origin.read.time();
+            }
         }
     }
 
     /** For a managed entity. If its read was not noted, all since its session began. */
-    static OwnUpdates ownUpdates(Object entity, SessionStatements session) {
+    static OwnUpdates ownUpdates(Object entity, SessionStatements session, String lock) {
         Origin origin = originOf(entity);
-        return origin == null ? OwnUpdates.since(session.start(), session) : origin.ownUpdates();
+        return origin == null ? OwnUpdates.since(session.start(), session, null, lock) : origin.ownUpdates(lock);
     }
 
     static boolean wasLoaded(Object entity) {
@@ -298,6 +325,9 @@ final class DetachedEntities
         SessionImplementor session = event.getSession();
         if (!session.getPersistenceContextInternal().isEntryFor(entity)) {
             lockedTypes.add(entity.getClass());
+            if (origin == null) {
+                warnIfSkipped(entity.getClass(), session);
+            }
         }
         if (origin == null
                 || origin.readUnder == lock
@@ -319,19 +349,18 @@ final class DetachedEntities
             return;
         }
         RowState before = stored.committed();
-        List<Integer> conflicts = staleAttributes(entity, managed, session)
+        List<Integer> conflicts = staleAttributes(entity, managed, session, lock)
                 .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
                         // Two equal numbers may be two increments.
                         || persister.getValue(entity, i) instanceof Number
                         || RowState.of(persister, entity).differsAt(i, before, session))
                 .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
-                        || !origin.ownUpdates()
+                        || !origin.ownUpdates(lock.lease().key())
                                 .explain(
                                         persister,
                                         i,
                                         origin.committed().valueAt(i),
                                         before.valueAt(i),
-                                        !RowState.of(persister, entity).differsAt(i, before, session),
                                         () -> origin.committed().isCommittedAt(i, id, session)))
                 .filter(i -> !origin.statements.computes(persister, i))
                 .boxed()
@@ -357,17 +386,18 @@ final class DetachedEntities
             Origin origin = originOf(argument);
             if (origin != null
                     && origin.readUnder != lock
-                    && isCurrent(Hibernate.unproxy(argument), origin.persister)) {
+                    && isCurrent(Hibernate.unproxy(argument), origin.persister, lock)) {
                 origin.readUnder = lock;
             }
         }
     }
 
-    private static boolean isCurrent(Object entity, EntityPersister persister) {
+    private static boolean isCurrent(Object entity, EntityPersister persister, Held lock) {
         try (SessionImplementor reader = PersistenceContexts.openReader(persister.getFactory())) {
             Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
             Object row = Hibernate.unproxy(reader.find(persister.getMappedClass(), id));
-            return row != null && staleAttributes(entity, row, reader).findAny().isEmpty();
+            return row != null
+                    && staleAttributes(entity, row, reader, lock).findAny().isEmpty();
         } catch (RuntimeException e) {
             // The method may not need the database.
             LOG.debug("can't read the row of an argument", e);
@@ -376,21 +406,22 @@ final class DetachedEntities
     }
 
     /** The indexes of the attributes that an entity has read differently from its managed copy. */
-    private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session) {
+    private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session, Held lock) {
         Origin origin = originOf(entity);
         RowState stored = originOfManaged(managed, session).committed();
         EntityPersister persister = origin.persister;
         Object[] attributes = persister.getValues(entity);
         return IntStream.range(0, attributes.length)
                 .filter(i -> attributes[i] instanceof PersistentCollection<?> collection
-                        ? !origin.isMerged() && isStale(origin, collection, persister.getValue(managed, i), session)
+                        ? !origin.isMerged()
+                                && isStale(origin, collection, persister.getValue(managed, i), session, lock)
                         : persister.getPropertyUpdateability()[i]
                                 && origin.committed().differsAt(i, stored, session));
     }
 
     /** Merging the inverse side of an association writes nothing, unless it removes orphans. */
     private static boolean isStale(
-            Origin origin, PersistentCollection<?> detached, Object managed, SessionImplementor session) {
+            Origin origin, PersistentCollection<?> detached, Object managed, SessionImplementor session, Held lock) {
         if (!detached.wasInitialized()
                 || detached.getStoredSnapshot() == null
                 || !(managed instanceof PersistentCollection<?> current)) {
@@ -404,7 +435,12 @@ final class DetachedEntities
         }
         current.forceInitialization();
         AttributeValues values = new AttributeValues(session);
-        return new CollectionChange(mapping, session, origin.statements, origin.ownUpdates())
+        return new CollectionChange(
+                        detached,
+                        mapping,
+                        session,
+                        origin.statements,
+                        origin.ownUpdates(lock.lease().key()))
                 .isStale(
                         values.countElements(mapping, detached.getStoredSnapshot()),
                         values.countElements(mapping, current.getStoredSnapshot()));

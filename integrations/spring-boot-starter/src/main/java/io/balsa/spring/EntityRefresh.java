@@ -63,6 +63,7 @@ final class EntityRefresh {
     private boolean isCompared;
     private boolean isInDoubt;
     private boolean isRefreshed;
+    private boolean lacksOwnChange;
 
     /** The entities of a session that have a row and a state, oldest first. Maps, such as the audit rows of Envers, are left out. */
     static Stream<Object> managed(SessionImplementor session, int skipped) {
@@ -195,7 +196,7 @@ final class EntityRefresh {
             entry.setLockMode(mode);
         }
         if (isRefreshed) {
-            DetachedEntities.refreshed(entity, loadedState);
+            DetachedEntities.refreshed(entity, loadedState, !lacksOwnChange);
         }
         // Such callbacks expect the stored state.
         if (isRefreshed && !isDirty) {
@@ -228,8 +229,7 @@ final class EntityRefresh {
                                         .getMappingMetamodel()
                                         .getEntityDescriptor(association.getAssociatedEntityName()),
                                 Rows.SOME))
-                || isExplained(
-                        indexOf(name), loaded[i], stored, values.areEqual(type, current[i], stored), isOverwritten)) {
+                || isExplained(indexOf(name), loaded[i], stored, isOverwritten)) {
             return false;
         }
         if (isOverwritten) {
@@ -271,17 +271,17 @@ final class EntityRefresh {
     }
 
     /** Whether the caller's own statements may have caused a difference. */
-    private boolean isExplained(
-            int attribute, Object loaded, Object stored, boolean isMirrored, boolean isOverwritten) {
-        return statements().computes(persister, attribute)
+    private boolean isExplained(int attribute, Object loaded, Object stored, boolean isOverwritten) {
+        boolean isExplained = statements().computes(persister, attribute)
                 || ownUpdates(isOverwritten)
                         .explain(
                                 persister,
                                 attribute,
                                 loaded,
                                 stored,
-                                isMirrored,
                                 () -> isWritten() ? Optional.of(true) : isUncommitted(attribute));
+        lacksOwnChange |= isExplained;
+        return isExplained;
     }
 
     /** A row that only the method can see was not refreshed, so it lacks the time that a trigger has set at the session's last write. */
@@ -298,7 +298,7 @@ final class EntityRefresh {
     }
 
     private OwnUpdates ownUpdates(boolean isOverwritten) {
-        OwnUpdates all = DetachedEntities.ownUpdates(entity, statements());
+        OwnUpdates all = DetachedEntities.ownUpdates(entity, statements(), lock);
         return isOverwritten ? all : all.exceptUnderReleasedLocks();
     }
 
@@ -348,7 +348,7 @@ final class EntityRefresh {
         // With a proven writer, and in the transaction that has read the owner, a policy is no reason for doubt. A
         // commit resets the lock mode.
         Rows trusted = isRefreshed && entry.getLockMode() != LockMode.NONE ? Rows.SOME : Rows.ALL;
-        var finding = new CollectionChange(mapping, session, statements(), ownUpdates(!ours.equals(before)))
+        var finding = new CollectionChange(old, mapping, session, statements(), ownUpdates(!ours.equals(before)))
                 .find(
                         id(),
                         before,
@@ -394,12 +394,7 @@ final class EntityRefresh {
                     && AttributeValues.isKnown(loadedState[i])
                     && !values.areEqual(types[i], loadedState[i], hidden[i])
                     && !Rounding.mayBeStoredAs(loadedState[i], hidden[i])
-                    && !isExplained(
-                            i,
-                            loadedState[i],
-                            hidden[i],
-                            values.areEqual(types[i], currentState[i], hidden[i]),
-                            isDirty)) {
+                    && !isExplained(i, loadedState[i], hidden[i], isDirty)) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.lock.LockLease;
 import io.balsa.raft.logging.Log;
 import io.balsa.spring.BulkUpdates.Run;
 import java.math.BigDecimal;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,12 +24,24 @@ record OwnUpdates(List<Run> runs, long readTime) {
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
     private static final String NUMBER = "[+-]?\\d+(\\.\\d+)?";
 
-    /** The caller is this thread, and the one that has read the entity. */
-    static OwnUpdates since(long readTime, SessionStatements reader) {
+    /**
+     * The caller is this thread, and the one that has read the entity. Pooled threads also serve other holders, and a loop locks other rows, so an
+     * update under a lock needs a further link to the caller.
+     *
+     * @param readUnder the lock under which the entity was read, or null
+     * @param key of the lock under which the entity is used
+     */
+    static OwnUpdates since(long readTime, SessionStatements reader, Held readUnder, String key) {
+        BulkUpdates here = BulkUpdates.ofThread();
+        BiPredicate<BulkUpdates, LockLease> isOwn = (thread, lock) -> lock == null
+                || (readUnder != null && lock == readUnder.lease())
+                || (thread == here && lock.isValid())
+                || (lock.key().equals(key) && (lock.isValid() || reader.bulkUpdates() == here));
         return new OwnUpdates(
-                Stream.of(reader.bulkUpdates(), BulkUpdates.ofThread())
+                Stream.of(reader.bulkUpdates(), here)
                         .distinct()
-                        .flatMap(updates -> updates.since(readTime).stream())
+                        .flatMap(
+                                thread -> thread.since(readTime).stream().filter(run -> isOwn.test(thread, run.lock())))
                         .toList(),
                 readTime);
     }
@@ -48,7 +62,6 @@ record OwnUpdates(List<Run> runs, long readTime) {
     /**
      * Whether they may have changed an attribute from the loaded to the stored value.
      *
-     * @param isMirrored whether the caller has given the entity the stored value
      * @param isUncommitted whether the committed row still has the loaded value, if that can be read
      */
     boolean explain(
@@ -56,7 +69,6 @@ record OwnUpdates(List<Run> runs, long readTime) {
             int attribute,
             Object loaded,
             Object stored,
-            boolean isMirrored,
             Supplier<Optional<Boolean>> isUncommitted) {
         List<Run> relevant = runs.stream()
                 .filter(run -> assignments(run, type, attribute).findAny().isPresent())
@@ -72,11 +84,9 @@ record OwnUpdates(List<Run> runs, long readTime) {
         }
         boolean isPlain =
                 type.getPropertyTypes()[attribute] instanceof BasicType<?> basic && basic.getValueConverter() == null;
-        boolean isExplained = isMirrored
-                || !isPlain
-                || relevant.stream()
-                        .flatMap(run -> assignments(run, type, attribute))
-                        .anyMatch(value -> mayYield(value, loaded, stored));
+        boolean isExplained = relevant.stream()
+                .flatMap(run -> assignments(run, type, attribute))
+                .anyMatch(value -> mayYield(value, loaded, stored, isPlain));
         String name = type.getEntityName() + "." + type.getPropertyNames()[attribute];
         if (isExplained && WARNED.add(name)) {
             LOG.warn(
@@ -95,14 +105,22 @@ record OwnUpdates(List<Run> runs, long readTime) {
                 : Stream.empty();
     }
 
-    /** @param expression from {@link SqlText#assignedTo} */
-    private static boolean mayYield(String expression, Object loaded, Object stored) {
+    /**
+     * @param expression from {@link SqlText#assignedTo}
+     * @param isPlain whether the values are those of the column, and not converted or embedded
+     */
+    private static boolean mayYield(String expression, Object loaded, Object stored, boolean isPlain) {
         BigDecimal before = decimal(loaded);
         BigDecimal after = decimal(stored);
-        if (before != null && after != null && expression.contains("@")) {
+        if ((after != null || !isPlain) && expression.contains("@")) {
             // An unknown increment would explain any value, and so hide each deposit of another holder.
-            return expression.matches("@" + NUMBER)
+            return before != null
+                    && after != null
+                    && expression.matches("@" + NUMBER)
                     && before.add(new BigDecimal(expression.substring(1))).compareTo(after) == 0;
+        }
+        if (!isPlain) {
+            return true;
         }
         if (after != null && expression.matches(NUMBER)) {
             return new BigDecimal(expression).compareTo(after) == 0;
@@ -110,6 +128,9 @@ record OwnUpdates(List<Run> runs, long readTime) {
         Object value = stored instanceof Enum<?> constant ? constant.name() : stored;
         if (value instanceof String text && expression.matches("'\\w*'")) {
             return expression.equals("'" + text.strip() + "'");
+        }
+        if (value instanceof Fingerprint text && expression.matches("'\\w*'")) {
+            return Fingerprint.of(expression.replace("'", "")).hash() == text.hash();
         }
         return stored == null || !expression.equalsIgnoreCase("null");
     }

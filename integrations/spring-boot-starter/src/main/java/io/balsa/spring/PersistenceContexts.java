@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -56,6 +58,7 @@ final class PersistenceContexts {
     private static final String SIZES = PersistenceContexts.class.getName();
     private static final String RETRY = SIZES + ".retry";
     private static final Map<EntityPersister, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private PersistenceContexts() {}
 
@@ -161,14 +164,18 @@ final class PersistenceContexts {
     }
 
     /** Reads that the application has not asked for must not fail it, as by a policy that needs a setting. */
-    private static void attempt(SessionImplementor session, EntityPersister type, Runnable reads) {
+    private static void attempt(
+            SessionImplementor session,
+            EntityPersister type,
+            List<EntityRefresh> entities,
+            Consumer<List<EntityRefresh>> reads) {
         // On PostgreSQL, a failed statement aborts the transaction. JTA permits no savepoint.
         boolean isPostgres = session.getJdbcServices().getDialect() instanceof PostgreSQLDialect;
         Savepoint savepoint = isPostgres && !isJta(session)
                 ? session.doReturningWork(connection -> connection.getAutoCommit() ? null : connection.setSavepoint())
                 : null;
         try {
-            reads.run();
+            reads.accept(entities);
             HAS_TABLE.put(type, true);
         } catch (JDBCException | EntityNotFoundException | UnresolvableObjectException e) {
             if (savepoint != null) {
@@ -177,12 +184,20 @@ final class PersistenceContexts {
             if (isRollbackOnly(session) || (e instanceof JDBCException failure && !isAboutStatement(failure))) {
                 throw e;
             }
+            if (!(e instanceof JDBCException) && entities.size() > 1) {
+                // One row refers to a missing one, which says nothing about the others.
+                entities.stream()
+                        .filter(entity -> !entity.isCurrent())
+                        .forEach(entity -> attempt(session, type, List.of(entity), reads));
+                return;
+            }
             boolean exists = !(e instanceof SQLGrammarException)
                     || (savepoint != null
                             && new TableVisibility(session).existsInAnySchema(type.getPropertySpaces()[0]));
-            if (HAS_TABLE.putIfAbsent(type, exists) == null) {
+            HAS_TABLE.putIfAbsent(type, exists);
+            if (WARNED.add(type.getEntityName() + " " + e.getClass().getName())) {
                 LOG.warn(
-                        "{} can't be read by id, so a lock has not refreshed it: {}",
+                        "{} can't be read by id, so a lock has not refreshed it, and may not check its write: {}",
                         type.getEntityName(),
                         e.getMessage());
             }
@@ -214,7 +229,7 @@ final class PersistenceContexts {
                 .collect(Collectors.groupingBy(EntityRefresh::persister, LinkedHashMap::new, Collectors.toList()));
         List<EntityRefresh> deleted = new ArrayList<>();
         TableVisibility visibility = new TableVisibility(session);
-        byType.forEach((type, entities) -> attempt(session, type, () -> {
+        byType.forEach((type, batch) -> attempt(session, type, batch, entities -> {
             try (SessionImplementor reader = openReader(session)) {
                 List<?> rows = read(reader, type, entities);
                 for (int i = 0; i < rows.size(); i++) {

@@ -21,7 +21,8 @@ import org.springframework.beans.BeanUtils;
 
 /**
  * A copy of an entity's attributes, without collections. It refers to no entity or session, so it keeps none alive. It outlives its entity for a
- * while, so values that may be large are held softly, and become unknown before the heap is full.
+ * while, so it keeps only a {@link Fingerprint} of long strings and byte arrays. Other values that may be large are held softly, and become
+ * unknown before the heap is full.
  */
 final class RowState {
     private static final Object UNKNOWN = new Object();
@@ -67,6 +68,12 @@ final class RowState {
             Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(value);
             return id != null && BeanUtils.isSimpleValueType(id.getClass()) ? id : UNKNOWN;
         }
+        if (value instanceof String text && text.length() > MAX_SHORT_STRING) {
+            return Fingerprint.of(text);
+        }
+        if (value instanceof byte[] bytes) {
+            return Fingerprint.of(bytes);
+        }
         Object copy = type.deepCopy(value, persister.getFactory());
         boolean isSmall = copy instanceof CharSequence text
                 ? text.length() <= MAX_SHORT_STRING
@@ -103,7 +110,7 @@ final class RowState {
             return IntStream.range(0, types.length)
                     .anyMatch(i -> differ(types[i], ((Object[]) one)[i], ((Object[]) later)[i], session));
         }
-        return type.isEntityType()
+        return type.isEntityType() || one instanceof Fingerprint || later instanceof Fingerprint
                 ? !Objects.equals(one, later)
                 : !new AttributeValues(session).areEqual(type, one, later) && !Rounding.mayBeStoredAs(one, later);
     }

@@ -64,6 +64,7 @@ final class SessionStatements {
 
     static void install(EntityManagerFactory bean) {
         SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
+        LazyCollections.install(factory);
         if (factory.getSessionFactoryOptions() instanceof SessionFactoryOptionsBuilder options) {
             options.applyStatementInspector(new Recorder(factory, applicationsInspector(factory)));
         }
@@ -117,13 +118,13 @@ final class SessionStatements {
 
     private static boolean mayLoadNatively(SqlText sql, EntityPersister type) {
         return sql.isNativeQuery()
+                && Stream.of(type.getPropertySpaces()).anyMatch(sql::mentions)
                 && columnsOf(type.getIdentifierMapping()).stream().allMatch(sql::selects);
     }
 
     /** Whether a native query may have given an attribute of an entity another value than its column has. */
     boolean computes(EntityPersister type, int attribute) {
         return any(sql -> mayLoadNatively(sql, type)
-                && Stream.of(type.getPropertySpaces()).anyMatch(sql::mentions)
                 && columnsOf(type.getAttributeMapping(attribute)).stream().anyMatch(sql::computes));
     }
 

@@ -6,6 +6,7 @@ import jakarta.persistence.CascadeType;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
 import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
+import org.hibernate.annotations.NotFound;
 import org.hibernate.annotations.ParamDef;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.TenantId;
@@ -111,6 +113,17 @@ abstract class BillingTest extends OneNodeTest {
         long id;
 
         int price;
+        byte[] image;
+        Stock stock;
+
+        @ManyToOne
+        @NotFound
+        Product successor;
+    }
+
+    @Embeddable
+    static class Stock {
+        Integer units;
     }
 
     @EnableTransactionManagement
@@ -127,6 +140,11 @@ abstract class BillingTest extends OneNodeTest {
     }
 
     public static class Locked extends Unlocked {
+        @BalsaLock(value = "other", ttl = "2m", waitAtMost = "1m")
+        public <T> T underOtherKey(Supplier<T> body) {
+            return body.get();
+        }
+
         @Override
         @BalsaLock(value = "customer", ttl = "2m", waitAtMost = "1m")
         public <T> T call(Customer customer, Supplier<T> body) {
@@ -155,7 +173,7 @@ abstract class BillingTest extends OneNodeTest {
     static EntityManager entities;
     static JpaTransactionManager transactions;
     static Unlocked unlocked;
-    static Unlocked locked;
+    static Locked locked;
     /** Joins the application's transactions. */
     static JdbcTemplate jdbc;
     /** The second writer, who sees all rows. */
@@ -228,7 +246,8 @@ abstract class BillingTest extends OneNodeTest {
                     modified timestamptz);
                 CREATE TABLE invoice (id bigint PRIMARY KEY, amount int, paid bool, product_id bigint DEFAULT 1, customer_id bigint DEFAULT 1,
                     deleted bool DEFAULT false, tenant text DEFAULT 'ours');
-                CREATE TABLE product AS SELECT id, id AS price FROM generate_series(1, 3) id;
+                CREATE TABLE product AS SELECT id, id AS price, 0 AS units, NULL::bytea AS image, NULL::bigint AS successor_id
+                    FROM generate_series(1, 3) id;
                 CREATE TABLE wish (customer_id bigint, wishes_id bigint);
                 CREATE TABLE tag (customer_id bigint, tags text)"""
                         .formatted(schema));

@@ -17,9 +17,12 @@ import org.h2.tools.TriggerAdapter;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -162,7 +165,8 @@ class DetachedEntitiesTest extends BankTest {
     }
 
     @Test
-    void aLargeResultIsCopiedOnlyOnceALockedMethodHasMergedItsType() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void aLargeResultIsCopiedOnlyOnceALockedMethodHasMergedItsType(CapturedOutput output) {
         elsewhere(factory, other -> other.createNativeQuery(
                         "INSERT INTO Total (owner, week, amount) SELECT -1, X, 0 FROM SYSTEM_RANGE(1, 200)")
                 .executeUpdate());
@@ -170,6 +174,8 @@ class DetachedEntitiesTest extends BankTest {
                 view.createQuery("from Total where owner = -1", Total.class).getResultList();
         assertThat(totals).noneMatch(DetachedEntities::wasLoaded);
         save(totals.get(0));
+        save(totals.get(1));
+        assertThat(output.getAll()).containsOnlyOnce("Total is saved unchecked");
         Total last = view.createQuery("from Total where owner = -1", Total.class)
                 .getResultList()
                 .get(199);

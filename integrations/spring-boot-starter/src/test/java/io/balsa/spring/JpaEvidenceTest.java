@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.persistence.criteria.CriteriaQuery;
 import jakarta.persistence.criteria.Join;
+import java.lang.ref.Reference;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** The forms of queries and updates after which a difference does, or does not, prove another writer. */
 @Tag("slow")
@@ -43,6 +46,21 @@ class JpaEvidenceTest extends BillingTest {
 
     private static Object save(Object entity) {
         return locked.call(null, () -> entities.merge(entity));
+    }
+
+    private static <T> T onNewThread(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task).start())
+                .join();
+    }
+
+    private static int bulkWith(String update, Object parameter) {
+        return unlocked.call(
+                null,
+                () -> entities.createQuery(update).setParameter(1, parameter).executeUpdate());
+    }
+
+    private static int setBalance(int balance) {
+        return bulkWith("update Customer set balance = ?1", balance);
     }
 
     private static void assertRejected(Object entity) {
@@ -202,8 +220,7 @@ class JpaEvidenceTest extends BillingTest {
         Customer customer = find();
         bulk(claim);
         customer.status = "done";
-        CompletableFuture.runAsync(() -> save(customer), task -> new Thread(task).start())
-                .join();
+        onNewThread(() -> save(customer));
         assertThat(find().status).isEqualTo("done");
     }
 
@@ -307,5 +324,142 @@ class JpaEvidenceTest extends BillingTest {
                 entities.createQuery("from Product", Product.class).getResultList();
         other.execute("UPDATE product SET price = 7");
         assertRejected(products.get(1999));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"price, false", "price, true", "stock.units, false", "stock.units, true"})
+    void anIncrementOfAnotherRowHidesNoOtherIncrement(String path, boolean isDetached) {
+        inRequest(() -> {
+            Product product = entities.find(Product.class, 1L);
+            bulkWith("update Product p set p.%1$s = p.%1$s + ?1 where id = 2".formatted(path), 5);
+            if (path.equals("price")) {
+                other.execute("UPDATE product SET price = price + 10");
+                product.price += 10;
+            } else {
+                other.execute("UPDATE product SET units = units + 10");
+                product.stock.units += isDetached ? 1 : 10;
+            }
+            if (isDetached) {
+                entities.clear();
+            }
+            assertRejected(product);
+            return null;
+        });
+    }
+
+    @Test
+    void aLaterHolderOnTheReadingThreadIsAnotherWriter() {
+        Customer customer = find();
+        locked.call(null, () -> setBalance(10));
+        assertThatThrownBy(() -> onNewThread(() -> save(customer))).hasMessageContaining("newer 'balance'");
+    }
+
+    @Test
+    void anEarlierHolderOnTheSavingThreadIsAnotherWriter() {
+        Customer customer = onNewThread(JpaEvidenceTest::find);
+        locked.call(null, () -> setBalance(10));
+        assertRejected(customer);
+    }
+
+    @Test
+    void anUpdateUnderTheLockOfAnotherRowHidesNothing() {
+        Customer customer = find();
+        locked.underOtherKey(() -> bulkWith("update Customer set balance = ?1 where id = 2", 5));
+        other.execute("UPDATE customer SET balance = 10");
+        assertRejected(customer);
+    }
+
+    @Test
+    void aClaimCountsUnderTheSameKeyAnOuterLockOrTheLockOfTheRead() {
+        Customer first = find();
+        locked.call(null, () -> setBalance(1));
+        save(first);
+        Customer second = find();
+        locked.underOtherKey(() -> {
+            setBalance(2);
+            return save(second);
+        });
+        Customer third = locked.underOtherKey(() -> {
+            Customer customer = find();
+            setBalance(3);
+            return customer;
+        });
+        onNewThread(() -> save(third));
+        assertThat(find().balance).isZero();
+    }
+
+    @Test
+    void anUpdateBeforeARefreshExplainsNothingAfterIt() {
+        inRequest(() -> {
+            Customer customer = find();
+            locked.call(null, () -> setBalance(5));
+            assertThat(locked.call(customer, () -> customer.balance)).isEqualTo(5);
+            other.execute("UPDATE customer SET balance = 10");
+            customer.balance++;
+            assertRejected(customer);
+            return null;
+        });
+    }
+
+    @Test
+    void longValuesAreCheckedWithoutSoftReferences() {
+        other.execute("UPDATE customer SET status = repeat('a', 99); UPDATE product SET image = 'a'");
+        List<Object> both = List.of(find(), entities.find(Product.class, 1L));
+        var types = entities.getEntityManagerFactory()
+                .unwrap(SessionFactoryImplementor.class)
+                .getMappingMetamodel();
+        for (Object entity : both) {
+            RowState row = RowState.of(types.getEntityDescriptor(entity.getClass()), entity);
+            assertThat((Object[]) ReflectionTestUtils.getField(row, "values")).noneMatch(Reference.class::isInstance);
+            save(entity);
+        }
+        bulk("update Customer set status = 'claimed'");
+        other.execute("UPDATE customer SET status = repeat('b', 99); UPDATE product SET image = 'b'");
+        both.forEach(JpaEvidenceTest::assertRejected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNarrowedFetchLeavesAnotherOwnersCollectionWhole(boolean isDetached) {
+        other.execute("INSERT INTO customer VALUES (2, 0, 'new'); INSERT INTO tag VALUES (2, 'x')");
+        inRequest(() -> {
+            entities.createQuery("from Customer c join fetch c.tags t where t = 'x'", Customer.class)
+                    .getResultList();
+            Customer customer = find();
+            customer.tags.remove("a");
+            if (isDetached) {
+                entities.clear();
+            }
+            other.execute("INSERT INTO tag VALUES (1, 'theirs')");
+            assertRejected(customer);
+            return null;
+        });
+    }
+
+    @Test
+    void aNativeQueryOfAnotherTableHidesNoDeletion() {
+        inRequest(() -> {
+            Customer customer = find();
+            entities.createNativeQuery("SELECT * FROM tag").getResultList();
+            other.execute("DELETE FROM customer");
+            return assertThatThrownBy(() -> locked.call(customer, () -> customer.balance))
+                    .hasMessageContaining("its row was deleted");
+        });
+    }
+
+    @Test
+    void anUnreadableRowLeavesTheOthersChecked() {
+        other.execute("INSERT INTO product SELECT generate_series(4, 50), 0");
+        inRequest(() -> {
+            List<Product> products = entities.createQuery("from Product order by id", Product.class)
+                    .getResultList();
+            other.execute(
+                    "UPDATE product SET successor_id = 99 WHERE id = 1; UPDATE product SET price = 7 WHERE id = 2");
+            return assertThatThrownBy(() -> locked.call(null, () -> {
+                        products.forEach(product -> product.price++);
+                        return null;
+                    }))
+                    .hasMessageContaining("newer 'price'");
+        });
     }
 }

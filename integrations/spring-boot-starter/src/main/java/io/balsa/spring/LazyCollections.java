@@ -1,0 +1,34 @@
+package io.balsa.spring;
+
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistrationException;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.InitializeCollectionEvent;
+import org.hibernate.event.spi.InitializeCollectionEventListener;
+
+/** The collections that were loaded on demand, so that no fetch join has narrowed them. Thread-safe. */
+final class LazyCollections implements InitializeCollectionEventListener {
+    private static final WeakIdentityMap<Object, Boolean> ALL = new WeakIdentityMap<>();
+
+    static void install(SessionFactoryImplementor factory) {
+        try {
+            factory.getEventEngine()
+                    .getListenerRegistry()
+                    .prependListeners(EventType.INIT_COLLECTION, new LazyCollections());
+        } catch (EventListenerRegistrationException ignored) {
+            // Another application context has installed it.
+        }
+    }
+
+    static boolean contains(PersistentCollection<?> collection) {
+        return ALL.get(collection) != null;
+    }
+
+    @Override
+    public void onInitializeCollection(InitializeCollectionEvent event) {
+        if (!event.getCollection().wasInitialized()) {
+            ALL.put(event.getCollection(), true);
+        }
+    }
+}

@@ -39,6 +39,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Gives a {@link GroupCatalog} its thread, its connections and its files, and starts and stops replicas for it on other threads. */
 final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoCloseable {
@@ -58,13 +59,14 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     /** Empty if everything is kept in memory. */
     final Optional<HostRestores> restores;
 
+    final Optional<ReplacedReplicas> replaced;
+
     private final NodeId self;
     private final String disk;
     private final HostService service;
     private final GroupsHost groups;
     private final NettyGroupTransports transports;
     private final Optional<GroupFiles> files;
-    private final Optional<ReplacedReplicas> replaced;
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> warnedNanos = new ConcurrentHashMap<>();
     private final Semaphore queue = new Semaphore(MAX_QUEUED_MESSAGES);
@@ -320,7 +322,11 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
 
     @Override
     public List<String> restoreProblems() {
-        return restores.map(HostRestores::problems).orElse(List.of());
+        return Stream.concat(
+                        restores.map(HostRestores::problems).stream(),
+                        replaced.map(kept -> kept.problems(self)).stream())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** After {@link #close} the result never completes, and the next start takes the step. */

@@ -377,16 +377,17 @@ final class GroupsHost implements AutoCloseable {
 
     /** See {@link HostRestores.Trial}. The replica stops, since an application need not support two states of a group at once. */
     Runnable prepareTrial(String group, Restore order, Path directory) {
-        if (eachGroup.isEmpty()) {
-            // The state is unknown until the application starts the group.
+        if (eachGroup.isEmpty() || driver.catalog.isUnused(group)) {
+            // The state is unknown until the application starts the group, or there is no group to protect.
             return () -> {};
         }
-        GroupSetup setup = setUp(group, order.wanted(), Optional.of(directory));
-        description.checkedOptions(defaults(), setup.options);
-        Replica<?> replica = UsedStates.start(setup.newReplica.get(), unused -> unused);
         if (groups.containsKey(group)) {
             retire(group);
         }
+        driver.replaced.ifPresent(kept -> kept.checkSpace(group));
+        GroupSetup setup = setUp(group, order.wanted(), Optional.of(directory));
+        description.checkedOptions(defaults(), setup.options);
+        Replica<?> replica = UsedStates.start(setup.newReplica.get(), unused -> unused);
         return () -> load(group, order.wanted().initial().voters().get(0), directory, replica);
     }
 

@@ -191,7 +191,7 @@ public final class RaftGroups implements AutoCloseable {
      * <b>Replaces a group on all hosts,</b> if it exists, by one that starts on this host from a backup, with its current properties. Its former
      * hosts then get replicas again. It needs what {@link #delete} needs.
      *
-     * <p>First this host stops its own replica, and opens the backup with a state from {@link Builder#eachGroup}. If that fails, the replica
+     * <p>If the group exists, this host first stops its own replica, and opens the backup with a state from {@link Builder#eachGroup}. If that fails, the replica
      * restarts, and the group is unchanged. Otherwise each host moves its replica to {@code replaced/group-NAME/latest} in its data directory.
      *
      * @param backup a backup of any group, or such a directory, to undo a restore. Unencrypted, or encrypted with a key of this host

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +49,7 @@ class FailedRestoresTest {
     private final Map<String, RaftGroups> hosts = new TreeMap<>();
     private final Set<String> openStores = ConcurrentHashMap.newKeySet();
     private volatile LegacyReader onLegacy = host -> {};
+    private volatile Consumer<GroupSetup> onSetup = group -> {};
     private List<String> listed;
     private Duration timeout = TestTimeouts.DEFAULT;
 
@@ -153,11 +155,12 @@ class FailedRestoresTest {
                 .requestTimeout(timeout)
                 .options(raft -> raft.handoverTimeout(Duration.ZERO))
                 .eachGroup(group -> {
-                    if (Kind.valueOf(group.properties().get("kind")) == Kind.DISK) {
+                    if (Kind.valueOf(group.properties().getOrDefault("kind", "MEMORY")) == Kind.DISK) {
                         group.diskState(directory -> new OnDisk(id, group.name(), directory));
                     } else {
                         group.state(() -> new InMemory(id));
                     }
+                    onSetup.accept(group);
                 });
         listed.forEach(other -> builder.member(other, addresses.get(other)));
         hosts.put(id, builder.open());
@@ -294,7 +297,7 @@ class FailedRestoresTest {
         assertAllServe("tea buttermilk");
         THREE.forEach(
                 id -> assertThat(data.resolve(id + "/replaced/group-a").toFile().list())
-                        .containsExactly("latest"));
+                        .containsExactlyInAnyOrder("latest", "earlier"));
 
         close("n2");
         n1.delete("a").join();
@@ -386,6 +389,7 @@ class FailedRestoresTest {
         CompletableFuture<Void> unused = restore("n1", "b.backup");
         await().until(() -> hosts.get("n1").list().isEmpty());
         assertThat(problems("n1")).contains("waits for a restore");
+        awaitProblem("n1", "can't set aside");
         close("n1");
 
         // As after a crash in the middle of the log's copy.
@@ -412,6 +416,35 @@ class FailedRestoresTest {
 
         restore("n1", "n1/replaced/group-a/latest").join();
         assertAllServe("tea buttermilk");
+    }
+
+    @Test
+    void theOriginalDataOutlastsAWrongBackupThatTookACommand() {
+        start(ONE, Kind.MEMORY, Kind.MEMORY);
+        restore("n1", "b.backup").join();
+        add("n1", "a", "rice");
+        restore("n1", "a.backup").join();
+        restore("n1", "n1/replaced/group-a/earlier").join();
+        assertAllServe("tea buttermilk");
+    }
+
+    @Test
+    void theTrialSetsUpItsStateAfterTheReplicaHasClosed() {
+        start(ONE, Kind.DISK, Kind.DISK);
+        onSetup = group -> assertThat(openStores).doesNotContain("n1/a");
+        restore("n1", "a.backup").join();
+        assertAllServe("tea");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new", "b"})
+    void aPrebuiltMachineIsRestoredUnderAnUnusedName(String name) {
+        RaftGroups n1 = start(ONE, Kind.MEMORY, Kind.MEMORY);
+        ReplicatedStateMachine<InMemory> prebuilt = new ReplicatedStateMachine<>(() -> new InMemory("n1"));
+        onSetup = group -> group.stateMachine(prebuilt);
+        n1.restore(name, data.resolve("a.backup")).join();
+        assertThat(replica("n1", name).read(any -> prebuilt.state().get()).join())
+                .isEqualTo("tea");
     }
 
     /** Earlier versions leave the order of a replica that can't start. */

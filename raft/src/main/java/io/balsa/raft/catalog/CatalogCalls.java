@@ -354,7 +354,7 @@ public final class CatalogCalls {
             catalog.then(name, trial.get(), whyNot -> {
                 name.isOnTrial = false;
                 hasOpened = whyNot.isEmpty();
-                whyNot.ifPresent(why -> fail(name, "the application can't open the restored data: " + why));
+                whyNot.ifPresent(why -> fail(name, "the trial of the restored data has failed: " + why));
                 // Hosts may have gone down meanwhile.
                 name.heard.clear();
                 catalog.ask(name);

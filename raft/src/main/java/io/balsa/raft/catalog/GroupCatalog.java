@@ -178,6 +178,11 @@ public final class GroupCatalog {
                 || name.known.number() != name.saved.incarnation().number();
     }
 
+    /** Whether no group has this name, as far as this host knows. */
+    public synchronized boolean isUnused(String group) {
+        return knownOf(group).phase() == Phase.DELETED;
+    }
+
     /** A number that grows whenever a group of this name is created, restored or deleted. */
     public synchronized long revisionOf(String group) {
         Incarnation known = knownOf(group);

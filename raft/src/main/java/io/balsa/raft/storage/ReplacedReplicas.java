@@ -5,8 +5,10 @@ import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.port.SystemClock;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,35 +16,56 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The replicas of a host that restores have replaced. Each is laid out like the data directory of a stopped host with one group, so {@link
  * StoppedGroup} reads it. One thread at a time per group.
  *
- * <p>{@code replaced/group-NAME/latest} is the last one. If that took no command or snapshot after its own restore, it may never have served, so {@code
- * earlier} keeps the last one that did. A failed restore can therefore be retried any number of times.
+ * <p>{@code replaced/group-NAME/latest} is the last one. {@code earlier} is the one before it, except that a replica which took no
+ * command or snapshot after its own restore displaces no other. So retrying a restore whose replica never starts keeps the data from before.
  */
 public final class ReplacedReplicas {
     private static final Log LOG = Log.of(ReplacedReplicas.class);
     private static final long READ_BYTES = 4 << 20;
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The empty file that marks a kept replica as {@link Content#USED}. */
+    private static final String USED_MARKER = "used";
 
     private final Path host;
     private final SharedGroupLogs logs;
     private final EncryptionKeys keys;
+    private final DiskSpace space;
+    private final LongSupplier nanoTime;
+    private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
+
+    private record Failure(RuntimeException cause, long atNanos, long backoffNanos) {}
 
     private enum Content {
         NONE,
         /** It shows no command since its group began. */
         UNUSED,
+        /** It has taken a command, or is corrupt and may have. */
         USED
     }
 
     public ReplacedReplicas(Path host, SharedGroupLogs logs, EncryptionKeys keys) {
+        this(host, logs, keys, DiskSpace.of(host), SystemClock.INSTANCE::nanoTime);
+    }
+
+    ReplacedReplicas(Path host, SharedGroupLogs logs, EncryptionKeys keys, DiskSpace space, LongSupplier nanoTime) {
         this.host = host;
         this.logs = logs;
         this.keys = keys;
+        this.space = space;
+        this.nanoTime = nanoTime;
     }
 
     /**
@@ -71,22 +94,85 @@ public final class ReplacedReplicas {
 
     /**
      * Copies the log of a stopped replica, and moves its directory, unless it is empty. The move comes last, so this can be repeated after a
-     * crash. The caller then erases what is left.
+     * crash. The caller then erases what is left. After a failure, it rethrows that until a backoff has passed.
      */
     public void add(String group) {
-        Path replica = GroupLayout.directoryOf(host, group);
-        if (!Files.exists(replica) || !logs.has(group)) {
+        Failure last = failures.get(group);
+        if (last != null && nanoTime.getAsLong() - last.atNanos() < last.backoffNanos()) {
+            throw last.cause();
+        }
+        try {
+            setAside(group);
+            failures.remove(group);
+        } catch (RuntimeException e) {
+            long backoff = last == null ? MIN_BACKOFF_NANOS : Math.min(MAX_BACKOFF_NANOS, 2 * last.backoffNanos());
+            failures.put(group, new Failure(e, nanoTime.getAsLong(), backoff));
+            throw e;
+        }
+    }
+
+    /** The replicas that {@link #add} has failed to keep, with the remedy. For any thread. */
+    public List<String> problems(NodeId self) {
+        return failures.entrySet().stream()
+                .map(failed -> "host " + self + " can't set aside its replaced replica of group '" + failed.getKey()
+                        + "', and keeps trying: " + failed.getValue().cause().getMessage()
+                        + ". Remove the cause, or give up that data by deleting "
+                        + GroupLayout.directoryOf(host, failed.getKey()))
+                .toList();
+    }
+
+    /** Throws a {@link DiskFullException} unless there is space to {@link #add} a stopped replica. */
+    public void checkSpace(String group) {
+        if (hasReplica(group)) {
+            try (LogStorage log = logs.of(group, logs.storeIdOf(group).orElseThrow())) {
+                space.release(claimSpace(log));
+            }
+        }
+    }
+
+    private boolean hasReplica(String group) {
+        return Files.exists(GroupLayout.directoryOf(host, group)) && logs.has(group);
+    }
+
+    /** Returns the bytes to release. */
+    private long claimSpace(LogStorage log) {
+        long[] bytes = {LogOptions.DEFAULT.allocationBytes()};
+        read(log, entries -> entries.forEach(entry -> bytes[0] += entry.sizeInBytes()));
+        try {
+            space.claim(bytes[0]);
+            return bytes[0];
+        } catch (IOException full) {
+            throw new DiskFullException("not enough disk space to keep the replica's log of " + bytes[0]
+                    + " bytes; free twice that much on the disk of " + host);
+        }
+    }
+
+    private void setAside(String group) {
+        if (!hasReplica(group)) {
             return;
         }
+        Path replica = GroupLayout.directoryOf(host, group);
         Path latest = directoryOf(group).resolve("latest");
+        Path kept = GroupLayout.directoryOf(latest, group);
         try (LogStorage log = logs.of(group, logs.storeIdOf(group).orElseThrow())) {
             Content content = contentOf(replica, log);
             if (content == Content.NONE) {
                 return;
             }
-            vacate(latest, group, content);
-            copy(log, group, GroupLayout.logsOf(latest));
-            Files.move(replica, GroupLayout.directoryOf(latest, group), StandardCopyOption.ATOMIC_MOVE);
+            deleteIfPartial(latest, kept);
+            long claimed = claimSpace(log);
+            try {
+                vacate(latest, kept);
+                copy(log, group, GroupLayout.logsOf(latest));
+                if (content == Content.USED) {
+                    PrivateFiles.create(latest.resolve(USED_MARKER));
+                    DurableFiles.forceDirectory(latest);
+                }
+                Files.move(replica, kept, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                space.release(claimed);
+                deleteIfPartial(latest, kept);
+            }
             DurableFiles.forceDirectory(latest);
             DurableFiles.forceDirectory(host);
             LOG.info(
@@ -99,11 +185,16 @@ public final class ReplacedReplicas {
         }
     }
 
-    private void vacate(Path latest, String group, Content next) throws IOException {
+    private static void deleteIfPartial(Path latest, Path kept) throws IOException {
+        if (Files.notExists(kept)) {
+            StoreDirectory.delete(latest);
+        }
+    }
+
+    private static void vacate(Path latest, Path kept) throws IOException {
         Path earlier = latest.resolveSibling("earlier");
-        if (next == Content.USED) {
+        if (Files.exists(kept) && (Files.exists(latest.resolve(USED_MARKER)) || !Files.exists(earlier))) {
             StoreDirectory.delete(earlier);
-        } else if (!Files.exists(earlier) && Files.exists(GroupLayout.directoryOf(latest, group))) {
             Files.move(latest, earlier, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.forceDirectory(latest.getParent());
         }
@@ -112,17 +203,20 @@ public final class ReplacedReplicas {
 
     private Content contentOf(Path replica, LogStorage log) {
         boolean[] hasCommand = {false};
-        read(log, entries -> hasCommand[0] |= entries.stream().anyMatch(entry -> entry.type() == EntryType.COMMAND));
+        boolean isIntact = read(
+                log, entries -> hasCommand[0] |= entries.stream().anyMatch(entry -> entry.type() == EntryType.COMMAND));
         Optional<DataDirectory.Identity> owner = StoppedNode.ownerOf(replica);
-        if (owner.isEmpty()) {
-            return Content.UNUSED;
+        if (hasCommand[0] || !isIntact || owner.isEmpty()) {
+            return Content.USED;
         }
         try (DataDirectory directory = DataDirectory.openOfGroup(
                         replica, owner.get().clusterId(), NodeId.of(owner.get().nodeId()));
                 FileSnapshotStorage snapshots = directory.useKeysToRead(keys).openSnapshots()) {
-            if (hasCommand[0]) {
-                return Content.USED;
-            } else if (snapshots.latest().isEmpty()) {
+            if (snapshots.latest().isEmpty()) {
+                if (log.firstIndex() > 1) {
+                    // Its snapshot is lost.
+                    return Content.USED;
+                }
                 return log.lastIndex() == 0 ? Content.NONE : Content.UNUSED;
             }
             try (BufferedInputStream state =
@@ -131,7 +225,7 @@ public final class ReplacedReplicas {
             }
         } catch (IOException | StorageException | DataDirectoryException corrupt) {
             // That may be the reason for the restore.
-            return Content.UNUSED;
+            return Content.USED;
         }
     }
 
@@ -154,19 +248,20 @@ public final class ReplacedReplicas {
         }
     }
 
-    /** Stops at a corrupt entry, which must not hold up the restore. */
-    private static void read(LogStorage log, Consumer<List<LogEntry>> reader) {
+    /** Stops at a corrupt entry, which must not hold up the restore, and then returns false. */
+    private static boolean read(LogStorage log, Consumer<List<LogEntry>> reader) {
         for (long next = log.firstIndex(); next <= log.lastIndex(); ) {
             List<LogEntry> entries;
             try {
                 entries = log.read(next, log.lastIndex(), READ_BYTES);
             } catch (StorageException corrupt) {
                 LOG.warn("a replaced replica loses its entries from {} on: {}", next, corrupt.getMessage());
-                return;
+                return false;
             }
             reader.accept(entries);
             next += entries.size();
         }
+        return true;
     }
 
     /** Deletes those of a group, durably. */

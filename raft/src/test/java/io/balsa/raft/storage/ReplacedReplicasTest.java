@@ -1,0 +1,141 @@
+package io.balsa.raft.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.core.EntryType;
+import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.DiskFullException;
+import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplacedReplicasTest {
+    private static final NodeId SELF = NodeId.of("n1");
+    private static final long DISK_BYTES = 1L << 30;
+
+    private final AtomicLong claimedBytes = new AtomicLong();
+    private long usableBytes = DISK_BYTES;
+    private Runnable beforeCopy = () -> {};
+    private long seconds;
+    private int replicas;
+    private DataDirectory directory;
+    private SharedGroupLogs logs;
+    private ReplacedReplicas replaced;
+
+    @TempDir
+    Path host;
+
+    @BeforeEach
+    void open() {
+        directory = DataDirectory.open(GroupLayout.logsOf(host), "shop", SELF);
+        logs = SharedGroupLogs.open(directory.useKeys(EncryptionKeys.NONE));
+        DiskSpace space = new DiskSpace(() -> DISK_BYTES, this::measureSpace, claimedBytes);
+        replaced =
+                new ReplacedReplicas(host, logs, EncryptionKeys.NONE, space, () -> TimeUnit.SECONDS.toNanos(seconds));
+    }
+
+    private long measureSpace() {
+        beforeCopy.run();
+        return usableBytes;
+    }
+
+    @AfterEach
+    void close() {
+        logs.close();
+        directory.close();
+        assertThat(claimedBytes).hasValue(0);
+    }
+
+    /** Replicas are numbered from 1. */
+    private void createReplica(String kind) throws IOException {
+        logs.remove("a");
+        Path path = host.resolve("group-a");
+        try (DataDirectory own = DataDirectory.openOfGroup(path, "shop", SELF);
+                LogStorage log = own.useKeys(EncryptionKeys.NONE).openLog(logs, "a")) {
+            if (kind.equals("lost-snapshot")) {
+                log.reset(10);
+            } else {
+                EntryType type = kind.endsWith("idle") ? EntryType.NO_OP : EntryType.COMMAND;
+                log.append(List.of(new LogEntry(1, 1, type, 0, new byte[0])));
+            }
+            log.sync();
+        }
+        Files.writeString(path.resolve("number"), Integer.toString(++replicas));
+        if (kind.startsWith("corrupt")) {
+            Files.writeString(path.resolve("node.properties"), "corrupt");
+        }
+    }
+
+    private void replace(String kinds) throws IOException {
+        for (String kind : kinds.split(" ", -1)) {
+            createReplica(kind);
+            replaced.add("a");
+        }
+    }
+
+    private void assertKeeps(int earlier, int latest) {
+        assertThat(host.resolve("replaced/group-a/earlier/group-a/number")).hasContent(Integer.toString(earlier));
+        assertThat(host.resolve("replaced/group-a/latest/group-a/number")).hasContent(Integer.toString(latest));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "used used, 1",
+        "used used used, 2",
+        "used used idle idle, 2",
+        "used idle idle used, 1",
+        "idle idle idle, 1",
+        "used corrupt idle, 2",
+        "used corrupt-idle idle, 2",
+        "used lost-snapshot idle, 2"
+    })
+    void keepsTheLastReplicaAndTheLastUsedOneBeforeIt(String kinds, int earlier) throws IOException {
+        replace(kinds);
+        assertKeeps(earlier, replicas);
+    }
+
+    @Test
+    void aFullDiskChangesNothingAndIsReportedAndRetriedWithBackoff() throws IOException {
+        replace("used used");
+        createReplica("used");
+        replaced.checkSpace("a");
+        usableBytes = 1000;
+        assertThatThrownBy(() -> replaced.checkSpace("a")).isInstanceOf(DiskFullException.class);
+        for (seconds = 0; seconds < 3; seconds++) {
+            usableBytes = seconds < 2 ? 1000 : DISK_BYTES;
+            assertThatThrownBy(() -> replaced.add("a")).isInstanceOf(DiskFullException.class);
+        }
+        assertKeeps(1, 2);
+        assertThat(replaced.problems(SELF).toString()).contains("n1", "'a'", "not enough disk space", "free twice");
+
+        replaced.add("a");
+        assertKeeps(2, 3);
+        assertThat(replaced.problems(SELF)).isEmpty();
+    }
+
+    @Test
+    void aPartialCopyIsDeletedAndGivingUpTheReplicaClearsTheProblem() throws IOException {
+        replace("used");
+        createReplica("used");
+        beforeCopy = () -> StoreDirectory.deleteQuietly(host.resolve("group-a"));
+        assertThatThrownBy(() -> replaced.add("a")).isInstanceOf(StorageException.class);
+        assertThat(host.resolve("replaced/group-a").toFile().list()).containsExactly("earlier");
+
+        seconds++;
+        replaced.add("a");
+        assertThat(replaced.problems(SELF)).isEmpty();
+    }
+}

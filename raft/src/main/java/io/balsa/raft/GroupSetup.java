@@ -19,6 +19,9 @@ public final class GroupSetup {
     private final Optional<Path> directory;
 
     Supplier<Replica<?>> newReplica;
+    /** Null unless the state was given as an object. */
+    StateMachine machine;
+
     UnaryOperator<RaftOptions.Builder> options = UnaryOperator.identity();
     Consumer<RaftGroup<?>> onStart = replica -> {};
 
@@ -55,7 +58,7 @@ public final class GroupSetup {
 
     /** Like {@link RaftGroup.Builder#stateMachine}. */
     public GroupSetup stateMachine(StateMachine machine) {
-        Objects.requireNonNull(machine, "stateMachine");
+        this.machine = Objects.requireNonNull(machine, "stateMachine");
         newReplica = () -> Replica.of(machine);
         return this;
     }

@@ -387,6 +387,10 @@ final class GroupsHost implements AutoCloseable {
         driver.replaced.ifPresent(kept -> kept.checkSpace(group));
         GroupSetup setup = setUp(group, order.wanted(), Optional.of(directory));
         description.checkedOptions(defaults(), setup.options);
+        if (setup.machine != null && setup.machine == setUp(group, order.wanted(), Optional.of(directory)).machine) {
+            // A trial would use up the application's only object. The replaced data is kept all the same.
+            return () -> {};
+        }
         Replica<?> replica = UsedStates.start(setup.newReplica.get(), unused -> unused);
         return () -> load(group, order.wanted().initial().voters().get(0), directory, replica);
     }

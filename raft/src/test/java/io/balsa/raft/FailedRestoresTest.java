@@ -437,8 +437,8 @@ class FailedRestoresTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"new", "b"})
-    void aPrebuiltMachineIsRestoredUnderAnUnusedName(String name) {
+    @ValueSource(strings = {"new", "a", "b"})
+    void aPrebuiltMachineIsNotUsedUpByATrial(String name) {
         RaftGroups n1 = start(ONE, Kind.MEMORY, Kind.MEMORY);
         ReplicatedStateMachine<InMemory> prebuilt = new ReplicatedStateMachine<>(() -> new InMemory("n1"));
         onSetup = group -> group.stateMachine(prebuilt);

@@ -179,7 +179,7 @@ public final class HostRestores {
         return problems;
     }
 
-    /** @param file a backup, or a directory of {@link ReplacedReplicas} */
+    /** Replaces a group by a backup, or by a directory of {@link ReplacedReplicas}. */
     public CompletableFuture<Void> restore(String group, Path file) {
         return replace(group, () -> {
             try {

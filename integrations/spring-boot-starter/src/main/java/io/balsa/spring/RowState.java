@@ -110,7 +110,7 @@ final class RowState {
             return IntStream.range(0, types.length)
                     .anyMatch(i -> differ(types[i], ((Object[]) one)[i], ((Object[]) later)[i], session));
         }
-        return type.isEntityType() || one instanceof Fingerprint || later instanceof Fingerprint
+        return (type.isEntityType() || one instanceof Fingerprint || later instanceof Fingerprint)
                 ? !Objects.equals(one, later)
                 : !new AttributeValues(session).areEqual(type, one, later) && !Rounding.mayBeStoredAs(one, later);
     }

@@ -252,8 +252,8 @@ final class SimulatedHost {
         /** Takes the steps of {@code HostRestores}, without files. */
         CompletableFuture<Void> restore(String group, SimulatedBackup backup) {
             return calls.checkRestore(group)
-                    .thenCompose(checked -> later(() -> stage(group, backup)))
-                    .thenCompose(call -> call);
+                    .thenCompose(checked -> later(() -> backup))
+                    .thenCompose(read -> stage(group, read));
         }
 
         private CompletableFuture<Void> stage(String group, SimulatedBackup backup) {

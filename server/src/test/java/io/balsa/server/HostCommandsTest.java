@@ -10,6 +10,7 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
+import io.balsa.server.support.SecondAttemptProxy;
 import io.balsa.testrules.TestTimeouts;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -111,9 +112,13 @@ class HostCommandsTest {
     }
 
     private Cli.Result balsa(String line, String certificate) {
+        return balsa(line, certificate, address("n1"));
+    }
+
+    private Cli.Result balsa(String line, String certificate, String cluster) {
         List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
         words.addAll(List.of(
-                "--cluster=" + address("n1"),
+                "--cluster=" + cluster,
                 "--timeout=1m",
                 "--tls-ca=" + pem("authority"),
                 "--tls-cert=" + pem(certificate),
@@ -156,6 +161,19 @@ class HostCommandsTest {
                             Optional::isPresent)
                     .orElseThrow();
             assertThat(replica.read(count -> count.value).join()).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void aFailedHandshakeIsRetried() throws IOException {
+        balsa("health --wait 1m").succeeded();
+        for (String line : List.of(
+                "host list", "backup save --all-groups " + data, "backup save --group=a " + data.resolve("one"))) {
+            try (SecondAttemptProxy proxy = new SecondAttemptProxy(ports.get("n1"))) {
+                assertThat(balsa(line, "node", proxy.address()).succeeded())
+                        .as(line)
+                        .containsPattern("n[123]");
+            }
         }
     }
 

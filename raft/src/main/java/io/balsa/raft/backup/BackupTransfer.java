@@ -15,13 +15,17 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** Reads a snapshot of a running node, chunk by chunk, and writes it to a backup. */
 public final class BackupTransfer {
     /** The node may have to write a large snapshot before it answers. If it dies meanwhile, the connection ends much earlier. */
     public static final long ANSWER_MILLIS = 600_000;
+
+    private static final Duration BACKOFF = Duration.ofMillis(100);
 
     private BackupTransfer() {}
 
@@ -29,8 +33,42 @@ public final class BackupTransfer {
     public static final class NotSentException extends IOException {
         private static final long serialVersionUID = 1L;
 
+        private final boolean lacksLeader;
+
         public NotSentException(String reason) {
+            this(reason, false);
+        }
+
+        public NotSentException(String reason, boolean lacksLeader) {
             super(reason);
+            this.lacksLeader = lacksLeader;
+        }
+
+        /** Whether an election may remove the cause. */
+        public boolean lacksLeader() {
+            return lacksLeader;
+        }
+    }
+
+    /** Asks the members of a group for a backup, one after the other. */
+    public interface Attempt {
+        BackupFile run() throws IOException;
+    }
+
+    /** Repeats an attempt while the group has no leader, as after a start or a failover. */
+    public static BackupFile throughElection(Duration timeout, Attempt attempt) throws IOException {
+        long beganNanos = SystemClock.INSTANCE.nanoTime();
+        while (true) {
+            try {
+                return attempt.run();
+            } catch (NotSentException e) {
+                if (!e.lacksLeader()
+                        || SystemClock.INSTANCE.nanosSince(beganNanos) >= timeout.toNanos()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(BACKOFF.toNanos());
+            }
         }
     }
 
@@ -109,7 +147,7 @@ public final class BackupTransfer {
         if (response instanceof ClientResponse.SnapshotPart part) {
             return part;
         }
-        throw new NotSentException(reasonOf(response));
+        throw new NotSentException(reasonOf(response), response instanceof ClientResponse.NotLeader);
     }
 
     private static String reasonOf(ClientResponse response) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +20,8 @@ import java.util.function.Consumer;
 
 /** Saves all groups of a cluster on one of its hosts. Thread-safe. */
 public final class HostBackups implements AutoCloseable {
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+
     private final BiFunction<HostAndPort, String, NettyRaftService> connector;
     private final EncryptionKeys keys;
     private final Set<NettyRaftService> open = ConcurrentHashMap.newKeySet();
@@ -34,10 +37,12 @@ public final class HostBackups implements AutoCloseable {
         List<String> failures = new ArrayList<>();
         for (HostsView.Group group : view.groups()) {
             try {
-                save(
-                        group.name(),
-                        new ArrayList<>(view.addressesOf(group)),
-                        directory.resolve(group.name() + ".backup"));
+                BackupTransfer.throughElection(
+                        LEADER_TIMEOUT,
+                        () -> save(
+                                group.name(),
+                                new ArrayList<>(view.addressesOf(group)),
+                                directory.resolve(group.name() + ".backup")));
                 onSaved.accept(group.name());
             } catch (IOException e) {
                 failures.add("group '" + group.name() + "' was not saved: " + e.getMessage());
@@ -49,11 +54,12 @@ public final class HostBackups implements AutoCloseable {
     }
 
     /** The leader is asked last, since a snapshot may pause its state. */
-    private void save(String group, List<String> addresses, Path file) throws IOException {
+    private BackupFile save(String group, List<String> addresses, Path file) throws IOException {
         if (Files.exists(file) && !BackupFile.isBackup(file)) {
             throw new IOException(file + " exists and is not a backup");
         }
         String reason = "none of its voters runs";
+        boolean lacksLeader = false;
         int voters = addresses.size();
         for (int i = 0; i < addresses.size(); i++) {
             NettyRaftService node = connector.apply(HostAndPort.parse(addresses.get(i)), group);
@@ -64,16 +70,16 @@ public final class HostBackups implements AutoCloseable {
                 } else if (i < voters && BackupTransfer.status(node).role() == Role.LEADER) {
                     addresses.add(addresses.get(i));
                 } else {
-                    BackupTransfer.save(node, group, file, keys);
-                    return;
+                    return BackupTransfer.save(node, group, file, keys);
                 }
             } catch (BackupTransfer.NotSentException e) {
                 reason = e.getMessage();
+                lacksLeader |= e.lacksLeader();
             } finally {
                 open.remove(node);
             }
         }
-        throw new IOException(reason);
+        throw new BackupTransfer.NotSentException(reason, lacksLeader);
     }
 
     /** Fails the backups in flight, and later ones. */

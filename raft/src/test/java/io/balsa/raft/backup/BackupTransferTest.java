@@ -14,15 +14,18 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.SnapshotEncoder;
+import io.balsa.testrules.TestTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +100,24 @@ class BackupTransferTest {
                 .hasMessageContaining("is damaged");
         assertThat(file).hasBinaryContent(earlier);
         assertThat(temporary.toFile().list()).containsExactly("backup");
+    }
+
+    @Test
+    void aBackupWaitsForAnElectionUntilItsTimeout() throws Exception {
+        AtomicInteger rejections = new AtomicInteger(3);
+        RaftService electing =
+                request -> request instanceof ClientRequest.SnapshotPart && rejections.getAndDecrement() > 0
+                        ? CompletableFuture.completedFuture(new ClientResponse.NotLeader(Optional.empty()))
+                        : sending(snapshot.toByteArray()).submit(request);
+        BackupTransfer.Attempt attempt =
+                () -> BackupTransfer.save(electing, "", temporary.resolve("backup"), EncryptionKeys.NONE);
+
+        assertThatThrownBy(() -> BackupTransfer.throughElection(Duration.ZERO, attempt))
+                .hasMessageContaining("reaches no leader");
+        assertThat(BackupTransfer.throughElection(TestTimeouts.DEFAULT, attempt)
+                        .metadata()
+                        .index())
+                .isEqualTo(7);
     }
 
     /** An older server ignores the field for a part of a snapshot, and answers with its status. */

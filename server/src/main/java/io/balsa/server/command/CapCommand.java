@@ -110,8 +110,7 @@ public final class CapCommand {
             Map<NodeId, HostAndPort> addresses = new LinkedHashMap<>();
             ids.forEach(id ->
                     addresses.put(CommandFailure.unlessWrong("NODE: ", () -> NodeId.of(id)), addressOf(id, view)));
-            ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(
-                    cluster.timeout().toMillis());
+            ServiceConnectionLimits limits = Cluster.limitsOfOneAttempt(cluster.timeout());
             try (NetworkThreads threads = NetworkThreads.create("cap", 1)) {
                 Function<HostAndPort, NettyRaftService> connector = cluster.connector(limits, threads);
                 addresses.forEach((id, address) -> {

@@ -154,6 +154,14 @@ public class Cluster {
         };
     }
 
+    /** For a request that is not retried elsewhere, so that connecting and the handshake may each take the whole timeout. */
+    public static ServiceConnectionLimits limitsOfOneAttempt(Duration timeout) {
+        long millis = timeout.toMillis();
+        ServiceConnectionLimits usual = ServiceConnectionLimits.DEFAULT;
+        return new ServiceConnectionLimits(
+                usual.maxFrameBytes(), millis, millis, millis, usual.keepAliveMillis(), usual.retryMillis());
+    }
+
     public Duration timeout() {
         return timeout == null ? DEFAULT_TIMEOUT : positive("--timeout", timeout);
     }

@@ -140,14 +140,7 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
             Cluster cluster, Duration timeout, Function<Function<HostAndPort, RaftService>, ClusterStatus> questions) {
         long timeoutMillis = timeout.toMillis();
         ServiceConnectionLimits usual = ServiceConnectionLimits.DEFAULT;
-        // No other node can answer for one that the user has named, so each step may take all of the time.
-        ServiceConnectionLimits limits = new ServiceConnectionLimits(
-                usual.maxFrameBytes(),
-                timeoutMillis,
-                timeoutMillis,
-                timeoutMillis,
-                usual.keepAliveMillis(),
-                usual.retryMillis());
+        ServiceConnectionLimits limits = Cluster.limitsOfOneAttempt(timeout);
         Map<HostAndPort, NettyRaftService> open = new HashMap<>();
         try (NetworkThreads threads = NetworkThreads.create("status", 1)) {
             Function<HostAndPort, NettyRaftService> connector = cluster.connectorToAny(limits, threads);

@@ -49,8 +49,22 @@ public final class HostConnections implements AutoCloseable {
         return cluster.timeout().toMillis();
     }
 
-    /** Sends a request to all these hosts at once, and waits for their responses. */
+    /**
+     * Sends a request to all these hosts at once, and waits for their responses. A frozen host must not delay the others' responses for long,
+     * so a handshake gets the whole timeout only in a second attempt, if none has succeeded.
+     */
     Map<HostAndPort, ClientResponse> ask(List<HostAndPort> hosts, ClientRequest request) {
+        Map<HostAndPort, ClientResponse> responses = ask(hosts, request, connector);
+        if (open.values().stream().anyMatch(host -> host.serverKind().isPresent())
+                || !responses.values().stream().allMatch(ClientResponse.Unavailable.class::isInstance)) {
+            return responses;
+        }
+        responses.keySet().forEach(host -> open.remove(host).close());
+        return ask(hosts, request, cluster.connectorToAny(Cluster.limitsOfOneAttempt(cluster.timeout()), threads));
+    }
+
+    private Map<HostAndPort, ClientResponse> ask(
+            List<HostAndPort> hosts, ClientRequest request, Function<HostAndPort, NettyRaftService> connector) {
         Map<HostAndPort, CompletableFuture<ClientResponse>> pending = new LinkedHashMap<>();
         hosts.forEach(
                 host -> pending.put(host, open.computeIfAbsent(host, connector).submit(request)));

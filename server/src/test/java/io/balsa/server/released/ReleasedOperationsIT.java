@@ -80,6 +80,8 @@ class ReleasedOperationsIT {
             hosts.awaitLine("ok"::equals);
             // The program does not wait for the drained host to connect.
             await().untilAsserted(() -> assertOutput(expected, address, "host", "list"));
+            // Nor does it wait for all replicas to start.
+            run(address, "health", "--wait=2m");
 
             Path saved = Files.createDirectory(directory.resolve("saved"));
             run(address, "backup", "save", "--all-groups", saved.toString());

@@ -34,19 +34,43 @@ final class BackupDownload {
     /** Whether a member has not sent its first chunk in time, and may still be busy with its checkpoint. */
     private volatile boolean hasTimedOut;
 
+    private boolean hasConnected;
+
     /** @param keys encrypt the backup, if they have a current one */
     BackupDownload(Cluster cluster, EncryptionKeys keys) {
         this.cluster = cluster;
         this.keys = keys;
     }
 
-    /** Asks one node after the other until one has sent all. The leader of an application's group is last, since a snapshot may pause its state. */
     BackupFile to(Path file) throws IOException {
+        try {
+            return BackupTransfer.throughElection(cluster.timeout(), () -> attempt(file));
+        } catch (NotSentException e) {
+            throw new CommandFailure(ExitCode.NOT_APPLIED, "no node has sent a backup: " + e.getMessage(), e);
+        }
+    }
+
+    /** A frozen node must not hold up the next one for long, so a handshake gets the whole timeout only if none has succeeded without it. */
+    private BackupFile attempt(Path file) throws IOException {
+        try {
+            return askEach(
+                    file,
+                    ServiceConnectionLimits.DEFAULT.withConnectTimeoutMillis(
+                            cluster.timeout().toMillis()));
+        } catch (NotSentException e) {
+            if (hasConnected) {
+                throw e;
+            }
+            return askEach(file, Cluster.limitsOfOneAttempt(cluster.timeout()));
+        }
+    }
+
+    /** Asks one node after the other until one has sent all. The leader of an application's group is last, since a snapshot may pause its state. */
+    private BackupFile askEach(Path file, ServiceConnectionLimits connecting) throws IOException {
         // The connection's own timeout comes after those of bounded().
-        ServiceConnectionLimits limits = ServiceConnectionLimits.DEFAULT
-                .withRequestTimeoutMillis(
-                        BackupTransfer.ANSWER_MILLIS + cluster.timeout().toMillis())
-                .withConnectTimeoutMillis(cluster.timeout().toMillis());
+        ServiceConnectionLimits limits = connecting.withRequestTimeoutMillis(
+                BackupTransfer.ANSWER_MILLIS + cluster.timeout().toMillis());
+        boolean lacksLeader = false;
         List<String> reasons = new ArrayList<>();
         try (NetworkThreads threads = NetworkThreads.create("backup", 1)) {
             Function<HostAndPort, NettyRaftService> connector = cluster.connector(limits, threads);
@@ -57,7 +81,9 @@ final class BackupDownload {
             for (int i = 0; i < addresses.size(); i++) {
                 HostAndPort address = addresses.get(i);
                 try (NettyRaftService node = connector.apply(address)) {
-                    if (BackupTransfer.status(bounded(node)).role() == Role.LEADER && cluster.isOfApplication()) {
+                    Role role = BackupTransfer.status(bounded(node)).role();
+                    hasConnected = true;
+                    if (role == Role.LEADER && cluster.isOfApplication()) {
                         if (i < given) {
                             addresses.add(address);
                             continue;
@@ -70,6 +96,7 @@ final class BackupDownload {
                     return BackupTransfer.save(bounded(node), cluster.group(), file, keys);
                 } catch (NotSentException e) {
                     cluster.requireGroup();
+                    lacksLeader |= e.lacksLeader();
                     reasons.add(
                             e.getMessage().startsWith(address.toString())
                                     ? e.getMessage()
@@ -77,7 +104,7 @@ final class BackupDownload {
                 }
             }
         }
-        throw new CommandFailure(ExitCode.NOT_APPLIED, "no node has sent a backup: " + String.join("; ", reasons));
+        throw new NotSentException(String.join("; ", reasons), lacksLeader);
     }
 
     /**

@@ -64,7 +64,9 @@ final class GroupAssembly<M> {
         this.calls = parts.keep("calls", new GroupCalls(port, group));
         this.reads = new FunctionReads<>(replica.state());
         this.leaders = new LeaderListeners(
-                member, task -> port.executor().execute(() -> activities.run(Part.LISTENER, false, task)));
+                member,
+                task -> port.executor().execute(() -> activities.run(Part.LISTENER, false, task)),
+                activities::reportFailure);
         parts.keep("listeners", leaders::close);
         this.name = description.nameOf(group);
         this.verified = new LocalReplica(
@@ -97,6 +99,11 @@ final class GroupAssembly<M> {
     /** Fails the calls in flight, and all later ones. */
     void failCalls(String reason) {
         calls.end(reason);
+    }
+
+    /** See {@link LeaderListeners#beginToClose}. */
+    void beginToClose() {
+        leaders.beginToClose();
     }
 
     /** The members as of the last applied entry. */
@@ -147,8 +154,9 @@ final class GroupAssembly<M> {
                         group,
                         new GroupMarkers(node, replica.sessions(), () -> support.response(0))));
         port.clients().begin(group, serviceOf(node, verifier.before(node), options, support));
-        // The last part is closed first, so the commands in flight end while the node still runs.
+        // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
+        parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
         GroupFacts facts = new GroupFacts(group, port.tls().context(), parts);
         return new RaftGroup<>(
                 name,

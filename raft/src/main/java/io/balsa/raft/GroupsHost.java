@@ -617,6 +617,7 @@ final class GroupsHost implements AutoCloseable {
     /** Ends all groups at the same time, because each leader waits for its successor. */
     private void endAll() {
         Map<String, Member> all = Map.copyOf(groups);
+        all.values().forEach(member -> member.started().map(Started::assembly).ifPresent(GroupAssembly::beginToClose));
         if (!forEach(all.keySet(), MAX_CLOSING, CLOSE_SECONDS, group -> end(group, all.get(group)))) {
             LOG.warn("node {}: groups {} did not close in time", description.id, groups.keySet());
         }

@@ -3,8 +3,12 @@ package io.balsa.raft;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RoleListener;
+import io.balsa.raft.port.Health;
+import io.balsa.raft.port.SystemClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +26,18 @@ final class LeaderListeners implements RoleListener {
     private static final Log LOG = Log.of(LeaderListeners.class);
 
     /** Short, since the listeners may need the thread that closes, or a lock that it holds. */
-    private static final long CLOSE_SECONDS = 1;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeId self;
     private volatile boolean hasListeners;
+    private volatile boolean isClosing;
+    private volatile long closingNanos;
+
+    /** From before a call of {@code started} until after that of {@code stopped}. */
+    private volatile boolean hasLeaderWork;
+
     private final Executor executor;
+    private final Consumer<Optional<Health.Finding>> failedStarts;
 
     // No lock: tasks that wait for a blocked listener would occupy all threads of the executor, which also completes
     // futures.
@@ -52,9 +63,11 @@ final class LeaderListeners implements RoleListener {
 
     private record AppliedTerm(long term, long firstIndex) {}
 
-    LeaderListeners(NodeId self, Executor executor) {
+    /** @param failedStarts gets a finding if a listener fails to start, and none when that leadership is over */
+    LeaderListeners(NodeId self, Executor executor, Consumer<Optional<Health.Finding>> failedStarts) {
         this.self = self;
         this.executor = executor;
+        this.failedStarts = failedStarts;
     }
 
     /**
@@ -74,9 +87,13 @@ final class LeaderListeners implements RoleListener {
     void addForLeadership(LeadershipListener listener) {
         hasListeners = true;
         register(() -> {
+            hasLeaderWork = fencingToken > 0;
+            if (isClosing) {
+                return;
+            }
             leadershipListeners.add(listener);
             if (fencingToken > 0) {
-                tell(() -> listener.started(fencingToken));
+                tell(() -> start(listener));
             }
         });
     }
@@ -149,20 +166,66 @@ final class LeaderListeners implements RoleListener {
         }
     }
 
+    /** Stops the leader's work for good. A host calls this for all its groups before it waits for any, so that their timeouts run together. */
+    void beginToClose() {
+        if (!isClosing) {
+            closingNanos = SystemClock.INSTANCE.nanoTime();
+            isClosing = true;
+            if (hasLeaderWork) {
+                later(this::updateLeadership);
+            }
+        }
+    }
+
+    /**
+     * Stops the leader's work, and waits for that while this member still leads and serves. So {@code stopped()} can propose commands,
+     * and a successor starts after it.
+     */
+    void stopLeadership(Duration timeout) {
+        beginToClose();
+        if (!hasLeaderWork || Thread.currentThread().equals(drainer.get())) {
+            return;
+        }
+        CountDownLatch stopped = whenRun(this::updateLeadership);
+        // If no listener runs by then, the executor needs the thread that closes.
+        if (!await(stopped, restOf(CLOSE_TIMEOUT)) && drainer.get() != null && !await(stopped, restOf(timeout))) {
+            LOG.warn(
+                    "node {} closes before its leadership listeners have stopped, so their work may overlap that of the next leader."
+                            + " Make them return sooner, or raise requestTimeout ({} ms); don't call close() with a lock that they need",
+                    self,
+                    timeout.toMillis());
+        }
+    }
+
+    private Duration restOf(Duration timeout) {
+        return timeout.minusNanos(SystemClock.INSTANCE.nanoTime() - closingNanos);
+    }
+
     /** Waits a moment until the listeners know of the end: the application closes next what their work uses. */
     void close() {
-        CountDownLatch told = new CountDownLatch(1);
-        if (hasListeners
-                && !Thread.currentThread().equals(drainer.get())
-                && later(() -> {
-                    endNow();
-                    told.countDown();
-                })) {
-            try {
-                told.await(CLOSE_SECONDS, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+        if (hasListeners && !Thread.currentThread().equals(drainer.get())) {
+            await(whenRun(this::endNow), CLOSE_TIMEOUT);
+        }
+    }
+
+    /** Queues an update. The latch opens when it has run, or can't. */
+    private CountDownLatch whenRun(Runnable update) {
+        CountDownLatch done = new CountDownLatch(1);
+        if (!later(() -> {
+            update.run();
+            done.countDown();
+        })) {
+            done.countDown();
+        }
+        return done;
+    }
+
+    private static boolean await(CountDownLatch latch, Duration timeout) {
+        try {
+            return latch.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 
@@ -192,14 +255,36 @@ final class LeaderListeners implements RoleListener {
 
     private void updateLeadership() {
         AppliedTerm reached = applied;
-        long token = leader.equals(Optional.of(self)) && reached.term() == term ? reached.firstIndex() : 0;
+        // Set before isClosing is read, so that a closing thread either prevents a start or waits for it.
+        hasLeaderWork = !leadershipListeners.isEmpty();
+        long token =
+                !isClosing && leader.equals(Optional.of(self)) && reached.term() == term ? reached.firstIndex() : 0;
         if (fencingToken > 0 && fencingToken != token) {
             fencingToken = 0;
             tellAll(leadershipListeners, LeadershipListener::stopped);
+            failedStarts.accept(Optional.empty());
         }
         if (fencingToken != token && !hasEnded) {
             fencingToken = token;
-            tellAll(leadershipListeners, listener -> listener.started(token));
+            tellAll(leadershipListeners, this::start);
+        }
+        hasLeaderWork = fencingToken > 0 && !leadershipListeners.isEmpty();
+    }
+
+    /** The member stays the leader after a failure, since the same code would fail on its successor. */
+    private void start(LeadershipListener listener) {
+        try {
+            listener.started(fencingToken);
+        } catch (Throwable failure) {
+            failedStarts.accept(
+                    Optional.of(
+                            Part.LISTENER.finding(
+                                    self,
+                                    false,
+                                    "leads, but a leadership listener failed to start with "
+                                            + failure.getClass().getName()
+                                            + ", so its work may not run: see the log, then transfer the leadership or restart the node")));
+            throw failure;
         }
     }
 

@@ -6,13 +6,19 @@ package io.balsa.raft;
  */
 public interface LeadershipListener {
     /**
-     * This member leads, and its state has applied all commands of earlier leaders.
+     * This member leads, and its state has applied all commands of earlier leaders. Start the work on a thread of your own, and return:
+     * {@link #stopped} waits for this call. If it throws or hangs, the member goes on leading, and {@link RaftGroup#health} has a warning.
      *
      * @param fencingToken larger than that of every earlier leadership of the group. A deposed leader learns of that late, so pass the token to
      *     external resources, and let them reject smaller ones than they have seen
      */
     void started(long fencingToken);
 
-    /** This member no longer leads: it stepped down, halted or was closed. */
+    /**
+     * This member stepped down, halted or is being closed. Return when the work has ended.
+     *
+     * <p>{@link RaftGroup#close} calls this first, and waits for at most the request timeout. The member still leads meanwhile, and accepts
+     * commands. In the other cases the next leader may have started already.
+     */
     void stopped();
 }

@@ -321,8 +321,8 @@ public final class RaftGroup<M> implements AutoCloseable {
     }
 
     /**
-     * Stops this member. It first completes its commands in flight, for at most the request timeout, and a leader transfers its leadership. Other calls
-     * fail, and their exceptions say what is known about them. Closing twice does nothing.
+     * Stops this member. It first waits for {@link LeadershipListener#stopped} and then for its commands in flight, each for at most the request
+     * timeout. Then a leader transfers its leadership. Other calls fail, and their exceptions say what is known about them. Closing twice does nothing.
      *
      * <p>No call to the state begins after this method has returned. It waits up to 30 s for one that is running, also on an interrupted thread.
      */

@@ -9,9 +9,11 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -85,6 +87,89 @@ class GroupLeadershipTest extends GroupFixture {
                 .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .withMessageContaining("the leadership transfer was refused: n9 is not a voter");
+    }
+
+    private static LeadershipListener listener(Runnable onStart, Runnable onStop) {
+        return new LeadershipListener() {
+            @Override
+            public void started(long fencingToken) {
+                onStart.run();
+            }
+
+            @Override
+            public void stopped() {
+                onStop.run();
+            }
+        };
+    }
+
+    @Test
+    @Tag("slow")
+    void aClosingLeaderStopsItsWorkWhileItStillLeads() throws Exception {
+        Members members = new Members("n1", "n2", "n3");
+        List<RaftGroup<Words>> groups = members.addresses.keySet().stream()
+                .map(id -> start(members, id, 50))
+                .toList();
+        RaftGroup<Words> leader = leaderOf(groups);
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        for (RaftGroup<Words> group : groups) {
+            group.onLeadership(listener(() -> events.add("started"), () -> {
+                if (group == leader) {
+                    propose(group, "progress=7").join();
+                    events.add("stopped as " + group.status().role());
+                }
+            }));
+        }
+        assertThat(events.take()).isEqualTo("started");
+
+        leader.close();
+
+        assertThat(events.poll()).isEqualTo("stopped as LEADER");
+        assertThat(events.take()).isEqualTo("started");
+    }
+
+    @Test
+    void aListenerThatFailsToStartIsAWarningWhileThatLeadershipLasts() throws Exception {
+        Members members = new Members("n1", "n2");
+        List<RaftGroup<Words>> groups = members.addresses.keySet().stream()
+                .map(id -> start(members.withoutHandover(id, data).state(Words::new)))
+                .toList();
+        RaftGroup<Words> leader = leaderOf(groups);
+
+        leader.onLeadership(listener(
+                () -> {
+                    throw new IllegalStateException("planted");
+                },
+                () -> {}));
+        await(() -> warnsOf(leader, "failed to start with java.lang.IllegalStateException"));
+
+        get(leader.transferLeadership(groups.get(1 - groups.indexOf(leader)).id()));
+        await(() -> !warnsOf(leader, "failed to start"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aListenerThatNeverReturnsIsAWarningAndDoesNotPreventClosing() {
+        RaftGroup<Words> group = new Members("n1")
+                .builder("n1", data)
+                .requestTimeout(Duration.ofMillis(1_100))
+                .state(Words::new)
+                .start();
+        open.add(group);
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        try {
+            group.onLeadership(listener(gate::join, () -> {}));
+            await(() -> warnsOf(group, "has been calling a listener"));
+
+            assertThat(CompletableFuture.runAsync(group::close)).succeedsWithin(TIMEOUT);
+        } finally {
+            gate.complete(null);
+        }
+    }
+
+    private static boolean warnsOf(RaftGroup<?> group, String text) {
+        return group.health().findings().stream()
+                .anyMatch(finding -> !finding.isProblem() && finding.detail().contains(text));
     }
 
     @Test

@@ -23,7 +23,7 @@ class LeaderListenersTest {
 
     @Test
     void anErrorOfOneListenerDoesNotAffectOthersOrTheCaller() {
-        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run);
+        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, failure -> {});
         List<Optional<NodeId>> heard = new ArrayList<>();
         listeners.add(leader -> {
             throw new AssertionError("planted");
@@ -39,7 +39,7 @@ class LeaderListenersTest {
         CompletableFuture<Void> entered = new CompletableFuture<>();
         CompletableFuture<Void> read = new CompletableFuture<>();
         try {
-            LeaderListeners listeners = new LeaderListeners(SELF, pool);
+            LeaderListeners listeners = new LeaderListeners(SELF, pool, failure -> {});
             CompletableFuture<Optional<NodeId>> leader = new CompletableFuture<>();
             listeners.add(now -> {
                 entered.complete(null);
@@ -62,9 +62,12 @@ class LeaderListenersTest {
 
     @Test
     void addingAListenerAfterTheEndFails() {
-        LeaderListeners listeners = new LeaderListeners(SELF, task -> {
-            throw new RejectedExecutionException("planted");
-        });
+        LeaderListeners listeners = new LeaderListeners(
+                SELF,
+                task -> {
+                    throw new RejectedExecutionException("planted");
+                },
+                failure -> {});
         assertThatThrownBy(() -> listeners.add(leader -> {}))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("node n1 is closed");

@@ -1,5 +1,6 @@
 package io.balsa.raft.health;
 
+import io.balsa.raft.port.Health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ public final class Activities {
     private final ValidatorProbe probe = new ValidatorProbe();
     private long nowNanos;
     private long validatingNanos;
+    private volatile Optional<Health.Finding> failure = Optional.empty();
 
     /** A call in progress. */
     public final class Call {
@@ -60,6 +62,15 @@ public final class Activities {
         } finally {
             call.end();
         }
+    }
+
+    /** Reports a call that has thrown, for as long as that matters; empty withdraws it. */
+    public void reportFailure(Optional<Health.Finding> finding) {
+        failure = finding;
+    }
+
+    Optional<Health.Finding> failure() {
+        return failure;
     }
 
     public ValidatorProbe probe() {

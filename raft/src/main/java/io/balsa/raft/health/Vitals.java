@@ -292,6 +292,7 @@ public final class Vitals {
         activities.lasting(toleranceNanos).stream()
                 .filter(call -> !call.blocksCommands || call.part == Part.VALIDATOR)
                 .forEach(call -> add(findings, describe(call)));
+        activities.failure().ifPresent(failure -> add(findings, failure));
         now.slow.ifPresent(part -> add(findings, part.finding(self, false, describeSlow(part, now))));
         if (activities.validatingNanos() >= toleranceNanos) {
             add(

@@ -18,7 +18,7 @@ class LeaderListenersRaceTest extends RaceTest {
 
     @Override
     protected void scenario(Threads threads) {
-        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run);
+        LeaderListeners listeners = new LeaderListeners(SELF, Runnable::run, failure -> {});
         Recording heard = new Recording();
         threads.execute(() -> listeners.onRoleChange(new Ready.RoleChange(Role.LEADER, TERM, Optional.of(SELF))));
         threads.execute(() -> listeners.termApplied(TERM, TOKEN));

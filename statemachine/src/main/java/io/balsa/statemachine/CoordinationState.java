@@ -25,7 +25,7 @@ final class CoordinationState {
         this.clock = clock;
         this.history = history;
         sessions = new SessionTable(limits, clock, deadlines);
-        locks = new LockTable(limits, clock, deadlines, parkedReads);
+        locks = new LockTable(limits, clock, deadlines, parkedReads, this::usedFormat);
         services = new ServiceRegistry(limits, clock, sessions, history, parkedReads, this::usedFormat);
         keyValues = new KeyValueStore(limits, clock, parkedReads);
         counters = new CounterTable(limits, clock, parkedReads);

@@ -14,13 +14,13 @@ import java.util.Optional;
 /** The formats of commands, queries and snapshots that this version of Balsa knows. */
 public final class FormatVersions {
     /** The newest format of commands, the highest value of {@code Command.version}. */
-    public static final int COMMAND = 9;
+    public static final int COMMAND = 10;
 
     /** The format of queries, the value of {@code Query.version}. */
     public static final int QUERY = 1;
 
     /** The newest format of snapshots. */
-    public static final int SNAPSHOT = 7;
+    public static final int SNAPSHOT = 8;
 
     /** The first format of commands and snapshots. Its only locks are exclusive ones; it has no counters and no barriers. */
     static final int FIRST = 1;
@@ -51,6 +51,12 @@ public final class FormatVersions {
 
     /** Once the cluster has used it, it has a generation, and checks the order of commands and the identity of their sessions. */
     static final int WITH_ORDER = 9;
+
+    /** Once the cluster has used it, a lock skips the waiters of a client that has fallen silent. */
+    static final int WITH_SILENT_WAITERS = 10;
+
+    /** The format of snapshots of a cluster that has used {@link #WITH_SILENT_WAITERS}. */
+    static final int SNAPSHOT_WITH_SILENT_WAITERS = 8;
 
     /** The format of snapshots of a cluster that has used {@link #WITH_ORDER}. */
     static final int SNAPSHOT_WITH_ORDER = 7;

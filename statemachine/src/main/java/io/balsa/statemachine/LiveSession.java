@@ -56,6 +56,11 @@ final class LiveSession extends Expiring {
         return ttlMillis;
     }
 
+    /** The replicated time of its last command, since each one moves the deadline. */
+    long lastCommandMillis() {
+        return deadlineMillis() - ttlMillis;
+    }
+
     void shortenTtl(long mostMillis) {
         ttlMillis = Math.min(ttlMillis, mostMillis);
     }

@@ -75,6 +75,7 @@ final class LockRecords {
                 .setTtlMillis(waiter.ttlMillis())
                 .setDeadlineMillis(waiter.deadlineMillis())
                 .setSinceMillis(waiter.sinceMillis())
+                .setMaxSilenceMillis(waiter.maxSilenceMillis())
                 .setMode(waiter.claim().mode())
                 .setPermits(waiter.claim().permits())
                 .setData(waiter.claim().data())
@@ -130,7 +131,13 @@ final class LockRecords {
         check(claim, lock);
         table.restore(
                 new Waiter(
-                        record.getId(), lock, claim, record.getTtlMillis(), record.getCount(), record.getSinceMillis()),
+                        record.getId(),
+                        lock,
+                        claim,
+                        record.getTtlMillis(),
+                        record.getCount(),
+                        record.getSinceMillis(),
+                        record.getMaxSilenceMillis()),
                 record.getDeadlineMillis());
     }
 

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 
 /**
  * Stores the locks and grants them, strictly in the order of requests in all modes.
@@ -33,6 +34,7 @@ final class LockTable {
     private final ReplicatedClock clock;
     private final Deadlines deadlines;
     private final ParkedReads parkedReads;
+    private final IntSupplier usedFormat;
     private final StateTable<String, NamedLock> byName = StateTable.sorted();
     private final ByteBudget dataBudget;
 
@@ -52,12 +54,18 @@ final class LockTable {
     /** The heap of all names. */
     private long nameHeapBytes;
 
-    LockTable(StateMachineLimits limits, ReplicatedClock clock, Deadlines deadlines, ParkedReads parkedReads) {
+    LockTable(
+            StateMachineLimits limits,
+            ReplicatedClock clock,
+            Deadlines deadlines,
+            ParkedReads parkedReads,
+            IntSupplier usedFormat) {
         this.limits = limits;
         this.checks = new LockChecks(limits);
         this.clock = clock;
         this.deadlines = deadlines;
         this.parkedReads = parkedReads;
+        this.usedFormat = usedFormat;
         dataBudget = new ByteBudget(limits.of(StateLimit.ALL_HOLDER_DATA_BYTES));
     }
 
@@ -158,7 +166,11 @@ final class LockTable {
         }
         checkRoom(claim, 1);
         int position = lock.holderCount() + lock.waiterCount();
-        addWaiter(new Waiter(clock.index(), lock, claim, command.getTtlMillis(), 1, clock.millis()), deadlineMillis);
+        int maxSilenceMillis =
+                usedFormat.getAsInt() >= FormatVersions.WITH_SILENT_WAITERS ? command.getMaxSilenceMillis() : 0;
+        addWaiter(
+                new Waiter(clock.index(), lock, claim, command.getTtlMillis(), 1, clock.millis(), maxSilenceMillis),
+                deadlineMillis);
         return Results.queued(position);
     }
 
@@ -395,7 +407,7 @@ final class LockTable {
         }
     }
 
-    /** Grants a lock to its waiters in their order, up to the first one that must go on waiting. */
+    /** Grants a lock to its waiters in their order, up to the first one that must go on waiting. Drops those of silent clients. */
     private void grantToWaiters(NamedLock lock) {
         for (Waiter waiter = lock.firstWaiter();
                 waiter != null && lock.admits(waiter.claim());
@@ -403,7 +415,10 @@ final class LockTable {
             removeWaiter(waiter);
             // The grant counts the data again.
             giveBackData(waiter.claim().data());
-            grant(lock, waiter.id(), waiter.claim(), waiter.count(), waiter.ttlMillis());
+            long ttlMillis = waiter.ttlMillisAt(clock.millis());
+            if (ttlMillis > 0) {
+                grant(lock, waiter.id(), waiter.claim(), waiter.count(), ttlMillis);
+            }
         }
     }
 

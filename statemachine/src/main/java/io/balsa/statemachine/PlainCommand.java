@@ -37,6 +37,8 @@ final class PlainCommand {
 
     private static final int VALUE = Put.VALUE_FIELD_NUMBER << 3 | BYTES;
 
+    private static final int MAX_SILENCE = AcquireLock.MAX_SILENCE_MILLIS_FIELD_NUMBER << 3;
+
     /** Both lock operations have integers in fields 2 to 4. */
     private static final int FIRST_INTEGER = 2;
 
@@ -59,6 +61,7 @@ final class PlainCommand {
     private int nameLength;
     private int valueOffset;
     private int valueLength;
+    private int maxSilenceMillis;
 
     /** By field number. */
     private final long[] integers = new long[LAST_INTEGER + 1];
@@ -117,6 +120,7 @@ final class PlainCommand {
         nameLength = 0;
         valueOffset = 0;
         valueLength = 0;
+        maxSilenceMillis = 0;
         Arrays.fill(integers, 0);
         while (position < end) {
             long tag = varint(bytes, end);
@@ -137,6 +141,8 @@ final class PlainCommand {
                 position += valueLength;
             } else if (!isPut() && (tag & 7) == 0 && tag >= FIRST_INTEGER << 3 && tag <= LAST_INTEGER << 3) {
                 integers[(int) tag >>> 3] = number;
+            } else if (operationTag == ACQUIRE && tag == MAX_SILENCE) {
+                maxSilenceMillis = (int) number;
             } else {
                 return false;
             }
@@ -249,6 +255,7 @@ final class PlainCommand {
                 .setHolder(integers[AcquireLock.HOLDER_FIELD_NUMBER])
                 .setTtlMillis(integers[AcquireLock.TTL_MILLIS_FIELD_NUMBER])
                 .setWaitMillis(integers[AcquireLock.WAIT_MILLIS_FIELD_NUMBER])
+                .setMaxSilenceMillis(maxSilenceMillis)
                 .build();
     }
 

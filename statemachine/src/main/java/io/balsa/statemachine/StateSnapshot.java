@@ -62,6 +62,9 @@ final class StateSnapshot implements StateMachine.Snapshot {
     }
 
     private static int minFormatOf(CoordinationState state) {
+        if (state.usedFormat() >= FormatVersions.WITH_SILENT_WAITERS) {
+            return FormatVersions.SNAPSHOT_WITH_SILENT_WAITERS;
+        }
         if (state.usedFormat() >= FormatVersions.WITH_ORDER) {
             return FormatVersions.SNAPSHOT_WITH_ORDER;
         }

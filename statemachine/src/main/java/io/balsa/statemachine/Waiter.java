@@ -4,6 +4,7 @@ package io.balsa.statemachine;
 final class Waiter extends Expiring {
     private final NamedLock lock;
     private final long sinceMillis;
+    private final int maxSilenceMillis;
     private LockClaim claim;
     private long ttlMillis;
     private int count;
@@ -11,14 +12,23 @@ final class Waiter extends Expiring {
     /**
      * @param id the index of the entry that asked for the lock
      * @param sinceMillis the time of this entry; 0 if it comes from a snapshot that does not have it
+     * @param maxSilenceMillis see {@link #ttlMillisAt}; not positive if the client has promised nothing
      */
-    Waiter(long id, NamedLock lock, LockClaim claim, long ttlMillis, int count, long sinceMillis) {
+    Waiter(
+            long id,
+            NamedLock lock,
+            LockClaim claim,
+            long ttlMillis,
+            int count,
+            long sinceMillis,
+            int maxSilenceMillis) {
         super(Kind.WAITER, id);
         this.lock = lock;
         this.claim = claim;
         this.ttlMillis = ttlMillis;
         this.count = count;
         this.sinceMillis = sinceMillis;
+        this.maxSilenceMillis = maxSilenceMillis;
     }
 
     NamedLock lock() {
@@ -41,6 +51,25 @@ final class Waiter extends Expiring {
     /** The TTL of the lock after the grant. */
     long ttlMillis() {
         return ttlMillis;
+    }
+
+    /**
+     * The TTL of a grant at this time; not positive if the waiter is to be skipped.
+     *
+     * <p>The client has promised a command every third of its maximum silence. If one is overdue, the grant lasts only for the rest of that
+     * silence, so all waiters of a dead process share one TTL. No lease is shortened: a client counts from its request, which is no later than its
+     * last command, and after so long a wait it renews the lock before the application gets it.
+     */
+    long ttlMillisAt(long nowMillis) {
+        long allowedMillis = Math.max(maxSilenceMillis, ttlMillis);
+        long silentMillis = nowMillis - session().lastCommandMillis();
+        return maxSilenceMillis <= 0 || silentMillis <= allowedMillis / 2
+                ? ttlMillis
+                : Math.min(ttlMillis, allowedMillis - silentMillis);
+    }
+
+    int maxSilenceMillis() {
+        return maxSilenceMillis;
     }
 
     /** How often it asked. After the grant it must release the lock this often. */

@@ -26,6 +26,7 @@ import io.balsa.statemachine.proto.Right;
 import io.balsa.statemachine.proto.Role;
 import io.balsa.statemachine.proto.Transact;
 import io.balsa.statemachine.proto.TransactionId;
+import io.balsa.statemachine.proto.UseFormat;
 import io.balsa.statemachine.proto.User;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,7 +153,13 @@ class PlainCommandTest {
                     .getGroupIdentified()
                     .getId();
             for (int step = 0; step < STEPS; step++) {
-                if (step == STEPS / 2) {
+                if (step == STEPS / 4) {
+                    execute(Command.newBuilder()
+                            .setVersion(FormatVersions.COMMAND)
+                            .setUseFormat(UseFormat.newBuilder().setFormat(FormatVersions.COMMAND))
+                            .build()
+                            .toByteArray());
+                } else if (step == STEPS / 2) {
                     addUsers();
                 } else if (step == STEPS * 7 / 8) {
                     change(ChangeAccess.newBuilder().setRemoveUser("zoë"));
@@ -242,6 +249,7 @@ class PlainCommandTest {
             if (dice < 14) {
                 return command.setAcquireLock(AcquireLock.newBuilder()
                         .setName(name)
+                        .setMaxSilenceMillis(dice % 3 * 1_000)
                         .setHolder(mostly(1))
                         .setTtlMillis(mostly(2_000))
                         .setWaitMillis(mostly(random.nextInt(2) * 500L))

@@ -38,6 +38,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>This is the simplest model that can be right: one queue for each lock, searched from its beginning.
  */
 final class LockQueues {
+    private static final int FORMAT_WITH_SILENT_WAITERS = 10;
+
     /** The place of one handle in the queue of a lock. It holds the lock if it has a token, otherwise it waits. */
     private static final class Part {
         private final long session;
@@ -45,6 +47,7 @@ final class LockQueues {
         private final LockMode mode;
         private final int permits;
         private final int capacity;
+        private long maxSilenceMillis;
         private long ttlMillis;
         private long untilMillis;
         private int count = 1;
@@ -149,6 +152,8 @@ final class LockQueues {
             return;
         }
         Part last = new Part(session, acquire, nowMillis + acquire.getWaitMillis());
+        last.maxSilenceMillis =
+                reference.usedFormat() >= FORMAT_WITH_SILENT_WAITERS ? acquire.getMaxSilenceMillis() : 0;
         queue.add(last);
         if (acquire.getWaitMillis() == 0 && !isTurnOf(last, queue)) {
             queue.remove(last);
@@ -250,11 +255,19 @@ final class LockQueues {
     private void grant(LogEntry entry) {
         for (String name : changed) {
             List<Part> queue = queues.getOrDefault(name, List.of());
-            for (Part part : queue) {
+            for (Part part : List.copyOf(queue)) {
                 if (!part.isHeld() && isTurnOf(part, queue)) {
                     part.token = entry.index();
                     part.untilMillis = entry.timeMillis() + part.ttlMillis;
-                    modesHeld.add(part.mode);
+                    long heardMillis = sessions.lastCommandMillis(part.session);
+                    if (part.maxSilenceMillis > 0 && entry.timeMillis() - heardMillis > part.maxSilenceMillis / 2) {
+                        part.untilMillis = Math.min(part.untilMillis, heardMillis + part.maxSilenceMillis);
+                    }
+                    if (part.untilMillis > entry.timeMillis()) {
+                        modesHeld.add(part.mode);
+                    } else {
+                        queue.remove(part);
+                    }
                 }
             }
         }

@@ -73,6 +73,10 @@ final class SessionTimes {
         return sessions.containsKey(id);
     }
 
+    long lastCommandMillis(long id) {
+        return sessions.get(id).untilMillis - sessions.get(id).ttlMillis;
+    }
+
     private boolean isOpen(long id) {
         byte[] query = Query.newBuilder()
                 .setVersion(ServiceWatchers.QUERY_VERSION)

@@ -4,6 +4,7 @@ import io.balsa.raft.client.engine.Loop;
 import io.balsa.statemachine.session.LockGrant;
 import io.balsa.statemachine.session.SessionRuntime;
 import io.balsa.statemachine.session.SessionState;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +40,9 @@ public final class SessionLiveness {
     private final AtomicReference<SessionState> state = new AtomicReference<>(SessionState.CONNECTED);
     /** Written only by the loop. */
     private volatile long confirmedNanos;
+
+    /** The number of {@linkplain #limitSilence limits} per length in nanoseconds. */
+    private final TreeMap<Long, Integer> silenceLimits = new TreeMap<>();
 
     private SessionState reported = SessionState.CONNECTED;
     private long attemptedNanos;
@@ -98,6 +102,20 @@ public final class SessionLiveness {
     /** The time for which the session certainly lives. May be called from any thread. */
     public long remainingNanos() {
         return state.get().isFinal() ? 0 : Math.max(0, restNanos());
+    }
+
+    /** Sends keep-alives as if the TTL were at most this long, until the result is run, once. */
+    public Runnable limitSilence(long nanos) {
+        boolean isStricter = nanos < maxSilenceNanos();
+        silenceLimits.merge(nanos, 1, Integer::sum);
+        if (isStricter) {
+            reschedule();
+        }
+        return () -> silenceLimits.computeIfPresent(nanos, (limit, count) -> count == 1 ? null : count - 1);
+    }
+
+    private long maxSilenceNanos() {
+        return silenceLimits.isEmpty() ? ttlNanos : Math.min(ttlNanos, silenceLimits.firstKey());
     }
 
     /** Reports that a command was applied which was sent at this time. */
@@ -192,7 +210,7 @@ public final class SessionLiveness {
 
     private long nanosUntilKeepAlive() {
         return Math.max(
-                ttlNanos / 3 - runtime.nanosSince(confirmedNanos),
-                ttlNanos / RETRY_DIVISOR - runtime.nanosSince(attemptedNanos));
+                maxSilenceNanos() / 3 - runtime.nanosSince(confirmedNanos),
+                maxSilenceNanos() / RETRY_DIVISOR - runtime.nanosSince(attemptedNanos));
     }
 }

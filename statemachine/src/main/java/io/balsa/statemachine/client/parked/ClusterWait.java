@@ -4,6 +4,7 @@ import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
+import io.balsa.statemachine.client.engine.ClusterSession;
 import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.ParkedQuery;
@@ -51,6 +52,7 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
     private Runnable cancelDeadline = () -> {};
     private Runnable cancelRetry = () -> {};
     private Runnable cancelQuery = () -> {};
+    private Runnable cancelKeepAlives = () -> {};
 
     /** @param callbacks completes the future of the caller */
     ClusterWait(Engine engine, String what, Duration wait, Executor callbacks) {
@@ -170,6 +172,8 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
         boolean isFirst = !isOver;
         isOver = true;
         cancelTimeout.run();
+        cancelKeepAlives.run();
+        cancelKeepAlives = () -> {};
         stopAsking();
         ended();
         return isFirst;
@@ -206,6 +210,12 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
     final void atDeadline(Runnable action) {
         cancelDeadline.run();
         cancelDeadline = schedule(remainingNanos(), action);
+    }
+
+    /** Keeps the session from being silent for this long, until the wait ends. */
+    final void limitSilence(ClusterSession open, long millis) {
+        cancelKeepAlives.run();
+        cancelKeepAlives = isOver ? () -> {} : open.liveness().limitSilence(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     final void retryAfter(long delayMillis, Runnable action) {

@@ -49,6 +49,9 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
     /** The longest wait that the cluster accepts. After it, the lock is asked for again. */
     private static final long LONGEST_WAIT_MILLIS = TimeUnit.HOURS.toMillis(24);
 
+    /** A shorter TTL would cost each waiting session more than three keep-alives per second. */
+    private static final long MIN_SILENCE_MILLIS = 1_000;
+
     private final LockRequest request;
     private final String name;
     private final Duration ttl;
@@ -64,8 +67,14 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
     @Override
     Operation entering(Place asked) {
         long waitMillis = Math.min(TimeUnit.NANOSECONDS.toMillis(remainingNanos()), LONGEST_WAIT_MILLIS);
-        AcquireLock command = LockWire.acquire(request, asked.holder, waitMillis);
+        AcquireLock command =
+                LockWire.acquire(request, asked.holder, waitMillis, waitMillis > 0 ? maxSilenceMillis() : 0);
         return new Operation(what, builder -> builder.setAcquireLock(command));
+    }
+
+    /** After this silence the cluster may take the waiter for dead. A session without keep-alives promises nothing. */
+    private int maxSilenceMillis() {
+        return engine.options().keepAlive() ? (int) Math.max(MIN_SILENCE_MILLIS, Durations.toMillis(ttl)) : 0;
     }
 
     @Override
@@ -102,6 +111,7 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
             granted(asked, answer.getLockGranted().getToken());
         } else if (answer.hasLockQueued()) {
             wasQueued = true;
+            limitSilence(asked.open, maxSilenceMillis());
             atDeadline(() -> answer(Optional.empty()));
             await(asked);
         } else {
@@ -158,8 +168,8 @@ public final class LockAcquisition extends EnteredWait<Optional<LockGrant>> {
     }
 
     /**
-     * Asks again after the cluster has dropped the request: its wait was over, or the lock was granted and expired before
-     * this client knew.
+     * Asks again after the cluster has dropped the request: its wait was over, this client was silent at its turn, or the lock was
+     * granted and expired before this client knew.
      */
     private void askAgain(Place asked) {
         if (!drop(asked)) {

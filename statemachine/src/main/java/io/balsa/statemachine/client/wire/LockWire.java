@@ -23,11 +23,17 @@ public final class LockWire {
      * @param waitMillis the remaining wait
      */
     public static AcquireLock acquire(LockRequest request, long holder, long waitMillis) {
+        return acquire(request, holder, waitMillis, 0);
+    }
+
+    /** The same for a waiter that promises keep-alives; see {@code AcquireLock.max_silence_millis}. */
+    public static AcquireLock acquire(LockRequest request, long holder, long waitMillis, int maxSilenceMillis) {
         return AcquireLock.newBuilder()
                 .setName(request.name())
                 .setHolder(holder)
                 .setTtlMillis(Durations.toMillis(request.ttl()))
                 .setWaitMillis(waitMillis)
+                .setMaxSilenceMillis(maxSilenceMillis)
                 .setMode(
                         switch (request.mode()) {
                             case EXCLUSIVE -> io.balsa.statemachine.proto.LockMode.LOCK_MODE_EXCLUSIVE;

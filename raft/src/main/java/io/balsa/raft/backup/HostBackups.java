@@ -38,7 +38,8 @@ public final class HostBackups implements AutoCloseable {
         for (HostsView.Group group : view.groups()) {
             try {
                 BackupTransfer.throughElection(
-                        LEADER_TIMEOUT,
+                        // Many groups may have lost their majority, and must not delay the others.
+                        failures.isEmpty() ? LEADER_TIMEOUT : Duration.ZERO,
                         () -> save(
                                 group.name(),
                                 new ArrayList<>(view.addressesOf(group)),

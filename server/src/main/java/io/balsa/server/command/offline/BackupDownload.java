@@ -42,23 +42,25 @@ final class BackupDownload {
         this.keys = keys;
     }
 
-    BackupFile to(Path file) throws IOException {
+    /** @param retries whether to wait for an election or a slow handshake */
+    BackupFile to(Path file, boolean retries) throws IOException {
         try {
-            return BackupTransfer.throughElection(cluster.timeout(), () -> attempt(file));
+            return BackupTransfer.throughElection(
+                    retries ? cluster.timeout() : Duration.ZERO, () -> attempt(file, retries));
         } catch (NotSentException e) {
             throw new CommandFailure(ExitCode.NOT_APPLIED, "no node has sent a backup: " + e.getMessage(), e);
         }
     }
 
     /** A frozen node must not hold up the next one for long, so a handshake gets the whole timeout only if none has succeeded without it. */
-    private BackupFile attempt(Path file) throws IOException {
+    private BackupFile attempt(Path file, boolean retries) throws IOException {
         try {
             return askEach(
                     file,
                     ServiceConnectionLimits.DEFAULT.withConnectTimeoutMillis(
                             cluster.timeout().toMillis()));
         } catch (NotSentException e) {
-            if (hasConnected) {
+            if (hasConnected || !retries) {
                 throw e;
             }
             return askEach(file, Cluster.limitsOfOneAttempt(cluster.timeout()));

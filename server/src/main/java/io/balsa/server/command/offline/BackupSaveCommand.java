@@ -49,6 +49,9 @@ final class BackupSaveCommand extends OperatorCommand {
     @Mixin
     private BackupKey key;
 
+    /** The groups that were not saved. After the first, none is retried: many may be down, and must not delay the others. */
+    private final List<String> failed = new ArrayList<>();
+
     @Override
     public Integer call() {
         if (allGroups) {
@@ -70,7 +73,6 @@ final class BackupSaveCommand extends OperatorCommand {
         view.whyIncomplete().ifPresent(why -> {
             throw new CommandFailure(ExitCode.NOT_APPLIED, why + "; use --group");
         });
-        List<String> failed = new ArrayList<>();
         for (HostsView.Group group : view.groups()) {
             cluster.select(
                     group.name(),
@@ -108,7 +110,8 @@ final class BackupSaveCommand extends OperatorCommand {
     private BackupFile download(Path target) {
         BackupDownload download = new BackupDownload(cluster, key.keys());
         try (TemporaryFiles temporary = new TemporaryFiles(TemporaryDirectory.beside(target, "backup"), output)) {
-            return download.to(temporary.path().resolve("backup")).moveTo(target);
+            return download.to(temporary.path().resolve("backup"), failed.isEmpty())
+                    .moveTo(target);
         } catch (IOException e) {
             throw unwritten(target, e);
         }

@@ -186,19 +186,14 @@ final class LeaderListeners implements RoleListener {
         if (!hasLeaderWork || Thread.currentThread().equals(drainer.get())) {
             return;
         }
-        CountDownLatch stopped = whenRun(this::updateLeadership);
-        // If no listener runs by then, the executor needs the thread that closes.
-        if (!await(stopped, restOf(CLOSE_TIMEOUT)) && drainer.get() != null && !await(stopped, restOf(timeout))) {
+        Duration rest = timeout.minusNanos(SystemClock.INSTANCE.nanoTime() - closingNanos);
+        if (!await(whenRun(this::updateLeadership), rest)) {
             LOG.warn(
                     "node {} closes before its leadership listeners have stopped, so their work may overlap that of the next leader."
-                            + " Make them return sooner, or raise requestTimeout ({} ms); don't call close() with a lock that they need",
+                            + " Make them return sooner, or raise requestTimeout ({} ms); don't call close() on their executor, or with a lock that they need",
                     self,
                     timeout.toMillis());
         }
-    }
-
-    private Duration restOf(Duration timeout) {
-        return timeout.minusNanos(SystemClock.INSTANCE.nanoTime() - closingNanos);
     }
 
     /** Waits a moment until the listeners know of the end: the application closes next what their work uses. */

@@ -4,6 +4,7 @@ import io.balsa.lock.Partition;
 import io.balsa.lock.PartitionWorker;
 import io.balsa.lock.Partitions;
 import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.statemachine.session.Session;
 import java.lang.reflect.InvocationTargetException;
@@ -35,6 +36,7 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
     /** With an election, only its leader joins: the others would own partitions and skip their work. */
     private record Group(Partitions.Builder builder, PartitionWorker worker, Optional<Election> election) {}
 
+    private static final Log LOG = Log.of(PartitionedMethods.class);
     private static final Set<String> WEB_SCOPES = Set.of("request", "session", "websocket");
 
     private final Session session;
@@ -101,9 +103,13 @@ public final class PartitionedMethods implements SmartInitializingSingleton, Sma
             String scope = beans.containsBeanDefinition(target)
                     ? beans.getMergedBeanDefinition(target).getScope()
                     : "";
-            require(
-                    !WEB_SCOPES.contains(scope),
-                    "its bean has the scope '" + scope + "', which a worker's thread is never in");
+            if (WEB_SCOPES.contains(scope)) {
+                LOG.warn(
+                        "the bean of {} has the scope '{}'. Unless that scope works on any thread, every call of this"
+                                + " @Partitioned method fails: make the bean a singleton",
+                        GuardPostProcessor.nameOf(ClassUtils.getUserClass(type), method),
+                        scope);
+            }
             String name = resolve(annotation.name());
             require(!groups.containsKey(name), "another method has the group '" + name + "'");
             String count = resolve(annotation.count());

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.logging.Log;
 import jakarta.annotation.security.PermitAll;
 import jakarta.annotation.security.RolesAllowed;
 import java.lang.reflect.Method;
@@ -36,6 +37,8 @@ import org.springframework.security.core.context.SecurityContextHolderStrategy;
  * annotation that is not enabled does no harm. It has no order, and so runs after the post-processors that add advice.
  */
 final class WorkerAdvice implements BeanPostProcessor {
+    private static final Log LOG = Log.of(WorkerAdvice.class);
+
     private final BeanFactory beans;
 
     WorkerAdvice(BeanFactory beans) {
@@ -68,11 +71,10 @@ final class WorkerAdvice implements BeanPostProcessor {
                         || advice instanceof LeaderInterceptor
                         || advice instanceof PersistenceContexts.BeforeSecurity);
             } else if (!mayHaveUser && Security.deniesWorker(beans, other, type, worker)) {
-                throw rejected(
-                        type,
-                        worker,
-                        "Spring Security requires a user, and a worker's thread has none",
-                        "Permit all callers at this method, as with @PreAuthorize(\"permitAll()\"), or move it to another class.");
+                LOG.warn(
+                        "the security rule of {} requires a user, and the thread of a @Partitioned method has none. Unless your"
+                                + " configuration supplies one, every call fails: use @PreAuthorize(\"permitAll()\"), or move the method to another class",
+                        GuardPostProcessor.nameOf(type, worker));
             }
         }
     }
@@ -95,17 +97,12 @@ final class WorkerAdvice implements BeanPostProcessor {
                 new ComposablePointcut(advisor.getPointcut()).intersection(others), advisor.getAdvice());
     }
 
-    private static StartFailure rejected(Class<?> type, Method worker, String problem, String action) {
-        return new StartFailure(
-                "@Partitioned at " + GuardPostProcessor.nameOf(type, worker) + " is wrong: " + problem + ".", action);
-    }
-
     /** Loaded only if the application has Spring Security. */
     private static final class Security {
         private static final Pattern NEEDS_USER =
                 Pattern.compile("\\s*(has(Any)?(Role|Authority)|is(Fully)?Authenticated|authentication|principal)\\b");
 
-        /** True only if that is certain. Other expressions, such as the call of a bean, may need no user. */
+        /** A guess, since the application's expression handler or authorization manager may need no user. */
         static boolean deniesWorker(BeanFactory beans, Advisor check, Class<?> type, Method worker) {
             SecurityContextHolderStrategy users = beans.getBeanProvider(SecurityContextHolderStrategy.class)
                     .getIfUnique(SecurityContextHolder::getContextHolderStrategy);

@@ -25,19 +25,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import net.bytebuddy.implementation.SuperMethodCall;
 import net.bytebuddy.matcher.ElementMatchers;
+import org.aopalliance.intercept.MethodInvocation;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -54,6 +59,7 @@ import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.expression.EvaluationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.retry.RetryContext;
@@ -68,9 +74,11 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.access.annotation.Secured;
+import org.springframework.security.access.expression.method.DefaultMethodSecurityExpressionHandler;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
+import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -85,6 +93,7 @@ import org.springframework.validation.beanvalidation.MethodValidationPostProcess
 /** The manual's table: a generated bean per pair of annotations and per place. The pairs that work share one application. */
 @Tag("slow")
 @Timeout(120)
+@ExtendWith(OutputCaptureExtension.class)
 class AnnotationPairsTest extends OneNodeTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
@@ -178,6 +187,10 @@ class AnnotationPairsTest extends OneNodeTest {
             return other == Other.POST_CONSTRUCT || other == Other.PRE_DESTROY;
         }
 
+        boolean needsUser() {
+            return other == Other.PRE_AUTHORIZE || other == Other.SECURED || other == Other.ROLES_ALLOWED;
+        }
+
         /** Why startup fails, or null. */
         String rejection() {
             if (balsa != Balsa.PARTITIONED) {
@@ -185,9 +198,7 @@ class AnnotationPairsTest extends OneNodeTest {
             }
             return switch (other) {
                 case SCHEDULED, POST_CONSTRUCT, PRE_DESTROY -> "no-arg method";
-                case PRE_AUTHORIZE, SECURED, ROLES_ALLOWED -> "requires a user";
                 case PROTOTYPE -> "not a singleton";
-                case REQUEST_SCOPE -> "has the scope 'request'";
                 default -> null;
             };
         }
@@ -322,7 +333,11 @@ class AnnotationPairsTest extends OneNodeTest {
     }
 
     static Stream<Pair> workers() {
-        return pairs().filter(pair -> pair.rejection() == null && pair.balsa == Balsa.PARTITIONED);
+        return pairs().filter(pair -> pair.rejection() == null && pair.balsa == Balsa.PARTITIONED && !pair.needsUser());
+    }
+
+    static Stream<Pair> securedWorkers() {
+        return pairs().filter(pair -> pair.balsa == Balsa.PARTITIONED && pair.needsUser());
     }
 
     static Stream<Pair> rejected() {
@@ -349,9 +364,10 @@ class AnnotationPairsTest extends OneNodeTest {
 
     @BeforeAll
     @Timeout(120)
-    static void startApplication() throws InterruptedException {
+    static void startApplication(CapturedOutput log) throws InterruptedException {
         application = start(Stream.concat(guards(), workers()), Checks.class, Features.class);
         application.getBean(Features.class).elected.await();
+        assertThat(log).contains("PARTITIONED_REQUEST_SCOPE_TYPE.work has the scope 'request'");
     }
 
     @AfterAll
@@ -452,6 +468,24 @@ class AnnotationPairsTest extends OneNodeTest {
     void startupRejectsThePairWithTheReason(Pair pair) {
         assertThatThrownBy(() -> start(Stream.of(pair), Checks.class).close())
                 .hasStackTraceContaining(pair.rejection());
+    }
+
+    @Test
+    void aWorkerThatNeedsAUserGetsAWarningSinceTheApplicationMaySupplyOne(CapturedOutput log)
+            throws InterruptedException {
+        try (AnnotationConfigApplicationContext context = start(securedWorkers(), Checks.class, ServiceAccount.class)) {
+            assertThat(context.isRunning()).isTrue();
+            assertThat(securedWorkers())
+                    .allSatisfy(pair -> assertThat(log).contains(pair.name() + ".work requires a user"));
+            nextRun(new Pair(Balsa.PARTITIONED, Other.PRE_AUTHORIZE, ElementType.METHOD).name());
+        }
+    }
+
+    static class ServiceAccount extends DefaultMethodSecurityExpressionHandler {
+        @Override
+        public EvaluationContext createEvaluationContext(Supplier<Authentication> user, MethodInvocation call) {
+            return super.createEvaluationContext(() -> new TestingAuthenticationToken("jobs", "", "ROLE_ADMIN"), call);
+        }
     }
 
     @EnableAsync(order = 0)

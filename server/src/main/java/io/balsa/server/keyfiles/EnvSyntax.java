@@ -48,7 +48,8 @@ final class EnvSyntax {
         if (end < 0 || !COMMENT_OR_BLANK.matcher(text.substring(end + 1)).matches()) {
             throw new IllegalArgumentException("the value of " + name
                     + (end < 0 ? " has no closing quote" : " continues after its closing quote")
-                    + "; quote the whole value, and write \\" + quote + " for a quote inside it");
+                    + "; quote the whole value, and write \\" + quote
+                    + " for a quote inside it, or add --properties to keep all quotes");
         }
         String quoted = text.substring(assignment.end() + 1, end);
         return quote == '\''

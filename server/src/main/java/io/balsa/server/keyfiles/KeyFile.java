@@ -43,8 +43,14 @@ public final class KeyFile {
     public enum Syntax {
         PROPERTIES,
         ENV,
+        /** With a warning for a value that properties would read differently, since some .env files mean their quotes literally. */
+        ENV_BY_NAME,
         /** Properties, with a warning for a value that a .env file would read differently. */
         UNKNOWN;
+
+        boolean isEnv() {
+            return this == ENV || this == ENV_BY_NAME;
+        }
 
         /** What a file's name says, such as {@code shop.properties}, {@code prod.env} or {@code .env.local}. */
         public static Syntax ofName(String fileName) {
@@ -52,7 +58,7 @@ public final class KeyFile {
             if (name.endsWith(".properties")) {
                 return PROPERTIES;
             }
-            return name.matches(".*\\.env|\\.env(rc|[._-].*)") ? ENV : UNKNOWN;
+            return name.matches(".*\\.env|\\.env(rc|[._-].*)") ? ENV_BY_NAME : UNKNOWN;
         }
     }
 

@@ -102,14 +102,14 @@ final class PropertiesFile {
             long first = nextLine;
             onLine.accept(first);
             String line = readLine(input);
-            if (syntax != Syntax.ENV && DOCUMENT_SEPARATOR.matcher(line).matches()) {
+            if (!syntax.isEnv() && DOCUMENT_SEPARATOR.matcher(line).matches()) {
                 warnOnce(
                         first,
                         "separates documents for Spring, but an import merges them, whatever their profiles are, and the last"
                                 + " value of a key wins; to keep them, store the whole file: balsa kv put NAME.properties - <FILE");
             }
             if (!COMMENT_OR_BLANK.matcher(line).matches()) {
-                String text = syntax == Syntax.ENV ? readVariable(line, input) : readProperty(line, input);
+                String text = syntax.isEnv() ? readVariable(line, input) : readProperty(line, input);
                 if (text.indexOf('\0') >= 0) {
                     throw new IllegalArgumentException(
                             "this is binary data, and no text; a backup is read by `balsa backup restore`");
@@ -173,7 +173,7 @@ final class PropertiesFile {
         if (isUtf8) {
             return StandardCharsets.UTF_8;
         }
-        return syntax == Syntax.ENV ? Charset.forName("windows-1252") : StandardCharsets.ISO_8859_1;
+        return syntax.isEnv() ? Charset.forName("windows-1252") : StandardCharsets.ISO_8859_1;
     }
 
     private static boolean isContinued(String line) {
@@ -202,8 +202,17 @@ final class PropertiesFile {
     }
 
     private Map<?, ?> parse(long line, String text) throws IOException {
-        if (syntax == Syntax.ENV) {
+        if (syntax.isEnv()) {
             EnvSyntax.Entry entry = EnvSyntax.parse(text);
+            if (syntax == Syntax.ENV_BY_NAME
+                    && AMBIGUOUS_VALUE
+                            .matcher(text.substring(text.indexOf('=') + 1))
+                            .find()) {
+                warnOnce(
+                        line,
+                        "has quotes, a comment, a backslash or trailing space; it is read as a .env variable, without"
+                                + " its quotes and comment; add --env or --properties to choose");
+            }
             if (entry.hasSubstitution()) {
                 warnOnce(line, "has a $ or ` that is imported as written, since an import expands no variables");
             }

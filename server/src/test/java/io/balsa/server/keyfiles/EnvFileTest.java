@@ -61,6 +61,9 @@ class EnvFileTest {
             UNKNOWN | A=x\\ny                     | A=<x~y>             | add --env or --properties
             UNKNOWN | a.b="x"                     | a.b=<"x">           | add --env or --properties
             UNKNOWN | port = 1 # y                | port=<1 # y>        | add --env or --properties
+            ENV_BY_NAME | A=say "x"               | A=<say "x">         |
+            ENV_BY_NAME | A="x"                   | A=<x>               | add --env or --properties
+            ENV_BY_NAME | A=room #5               | A=<room>            | add --env or --properties
             PROPERTIES | A="x" # y                | A=<"x" # y>         |
             """)
     void anEntryIsReadHoweverItWasSaved(Syntax syntax, String entry, String expected, String warning)
@@ -112,7 +115,7 @@ class EnvFileTest {
     void theNameSelectsTheSyntaxUnlessTheContentIsJson() throws IOException {
         assertThat(List.of(".env", "PROD.ENV", ".env.local", ".env-test", ".envrc"))
                 .map(Syntax::ofName)
-                .containsOnly(Syntax.ENV);
+                .containsOnly(Syntax.ENV_BY_NAME);
         assertThat(List.of("-", "a.environment", "app.env.conf"))
                 .map(Syntax::ofName)
                 .containsOnly(Syntax.UNKNOWN);

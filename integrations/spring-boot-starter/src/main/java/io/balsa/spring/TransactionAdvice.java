@@ -60,7 +60,7 @@ final class TransactionAdvice implements MethodInterceptor {
                     () -> new IllegalStateException(
                             method + " has a fence, but other advice has moved"
                                     + " it to a thread without its lock; raise balsa.advice.order above the order of that advice"));
-            JdbcTransaction.guard(guard.fence().get().withLockWait(properties.fenceWait()), own.lease(), method);
+            JdbcTransaction.guard(properties.configure(guard.fence().get()), own.lease(), method);
             if (properties.refreshEntities()) {
                 // The fence may have waited for the commit of a previous holder.
                 PersistenceContexts.refresh(own.lease(), call);

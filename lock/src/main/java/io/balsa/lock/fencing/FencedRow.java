@@ -19,11 +19,10 @@ import java.util.regex.Pattern;
  * @param table the table
  * @param keyColumn the unique column that identifies the row
  * @param tokenColumn the column with the newest token
- * @param waitSeconds how long a statement waits for the row's lock
+ * @param waitSeconds how long a statement waits for the row's lock; 0 for as long as the database allows
+ * @param terminates whether idle former holders are terminated on PostgreSQL
  */
-record FencedRow(String table, String keyColumn, String tokenColumn, int waitSeconds) {
-    private static final int DEFAULT_WAIT_SECONDS = 10;
-
+record FencedRow(String table, String keyColumn, String tokenColumn, int waitSeconds, boolean terminates) {
     /** How PostgreSQL reports a query timeout. */
     private static final String QUERY_CANCELED = "57014";
 
@@ -50,12 +49,16 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
     }
 
     FencedRow(String table, String keyColumn, String tokenColumn) {
-        this(table, keyColumn, tokenColumn, DEFAULT_WAIT_SECONDS);
+        this(table, keyColumn, tokenColumn, 0, true);
     }
 
     FencedRow withLockWait(Duration wait) {
         Durations.requireBetween(Duration.ofSeconds(1), Duration.ofDays(1), "the lock wait of a fence", wait);
-        return new FencedRow(table, keyColumn, tokenColumn, (int) wait.toSeconds());
+        return new FencedRow(table, keyColumn, tokenColumn, (int) wait.toSeconds(), terminates);
+    }
+
+    FencedRow withTermination(boolean enabled) {
+        return new FencedRow(table, keyColumn, tokenColumn, waitSeconds, enabled);
     }
 
     private static void check(Pattern pattern, String what, String name) {
@@ -80,7 +83,15 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
             throws SQLException {
         Tokens.check(token);
         requireTransaction(connection);
-        PostgresHolders.displace(connection, this, resource, key, token);
+        if (terminates) {
+            PostgresWait.displace(
+                    connection, this, resource, key, token, () -> write(connection, resource, key, token, missing));
+        }
+        write(connection, resource, key, token, missing);
+    }
+
+    private void write(Connection connection, String resource, Object key, long token, Insertion missing)
+            throws SQLException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             if (update(connection, resource, key, token)) {
                 return;
@@ -127,6 +138,9 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
 
     /** Executes a statement that may wait for the row's lock. A shorter timeout of the application stays in effect. */
     int execute(PreparedStatement statement, String resource) throws SQLException {
+        if (waitSeconds == 0) {
+            return statement.executeUpdate();
+        }
         int former = statement.getQueryTimeout();
         statement.setQueryTimeout(former == 0 ? waitSeconds : Math.min(former, waitSeconds));
         long began = SystemClock.INSTANCE.nanoTime();
@@ -137,19 +151,23 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
             if (!isTimeout || Math.round(SystemClock.INSTANCE.nanosSince(began) / 1e9) < waitSeconds) {
                 throw e;
             }
-            throw new SQLTransactionRollbackException(
-                    "another transaction has kept the fence of '" + resource + "' in " + table + " locked for "
-                            + waitSeconds
-                            + " s; roll back and retry. If a former holder is frozen, terminate its connection,"
-                            + " or let the database do so (MariaDB: idle_transaction_timeout)",
-                    SERIALIZATION_FAILURE,
-                    e);
+            throw timedOut(resource, e);
         } finally {
             // H2 applies it to the whole connection.
             if (!statement.isClosed()) {
                 statement.setQueryTimeout(former);
             }
         }
+    }
+
+    SQLException timedOut(String resource, SQLException cause) {
+        return new SQLTransactionRollbackException(
+                "another transaction has kept the fence of '" + resource + "' in " + table + " locked for "
+                        + waitSeconds
+                        + " s; roll back and retry. If a former holder is frozen, terminate its connection,"
+                        + " or let the database do so (MariaDB: idle_transaction_timeout)",
+                SERIALIZATION_FAILURE,
+                cause);
     }
 
     /** Its parameters are the key and the token. */

@@ -28,8 +28,8 @@ import java.util.Objects;
  * COMMITTED or stricter. At stricter levels, some databases fail concurrent transactions with SQL state 40001 or their own error.
  * Roll back and repeat these, as always at that level.
  *
- * <p>A guard {@linkplain #withLockWait waits} up to 10 s for other transactions. Before that, on PostgreSQL, it gives a holder with an older
- * token 2 s to commit, and then terminates its connection, if both have the same database user.
+ * <p>A guard waits for other transactions as long as the database allows, or {@linkplain #withLockWait as configured}. On PostgreSQL, it
+ * {@linkplain #withTermination terminates} the connection of a holder with an older token that stays idle.
  *
  * <p>Resource names that are equal in the column's collation share a fence. So use a case-sensitive collation, or names that
  * differ in more than case. Never delete a row, or older tokens are accepted again.
@@ -64,14 +64,24 @@ public final class JdbcFence {
     }
 
     /**
-     * Returns a fence whose guards wait this long for a locked row, and then fail with SQL state 40001. The default is 10 s. A shorter timeout
-     * of the database still applies.
+     * Returns a fence whose guards wait this long for a locked row, and then fail with SQL state 40001. By default, only the database's
+     * timeouts apply, and shorter ones always do.
      *
      * @param wait rounded down to seconds
      * @throws IllegalArgumentException unless it is from 1 s to 24 h
      */
     public JdbcFence withLockWait(Duration wait) {
         return new JdbcFence(row.withLockWait(wait));
+    }
+
+    /**
+     * Returns a fence with or without the termination of frozen holders on PostgreSQL, which is on by default. A guard terminates the connection
+     * of a holder with an older token that stays idle for 5 s of its wait, or for half of the {@linkplain #withLockWait lock wait} (2 to 30 s).
+     *
+     * @param enabled with false, this fence terminates no transaction, and no other fence terminates those that it guards
+     */
+    public JdbcFence withTermination(boolean enabled) {
+        return new JdbcFence(row.withTermination(enabled));
     }
 
     /**

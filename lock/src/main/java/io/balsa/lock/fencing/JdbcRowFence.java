@@ -42,6 +42,11 @@ public final class JdbcRowFence {
         return new JdbcRowFence(row.withLockWait(wait));
     }
 
+    /** Like {@link JdbcFence#withTermination}. */
+    public JdbcRowFence withTermination(boolean enabled) {
+        return new JdbcRowFence(row.withTermination(enabled));
+    }
+
     /**
      * Lets a transaction continue only if the row has no newer token. If this throws an exception, roll the transaction back.
      *

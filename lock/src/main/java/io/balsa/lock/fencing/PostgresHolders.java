@@ -1,22 +1,22 @@
 package io.balsa.lock.fencing;
 
 import io.balsa.raft.logging.Log;
-import io.balsa.raft.port.SystemClock;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
- * Terminates the PostgreSQL transactions that keep a fence's row locked with an older token. An idle timeout would also hit valid holders.
+ * Finds and terminates the PostgreSQL transactions that have guarded a resource with an older token than one guard's.
  *
  * <p>An uncommitted token is invisible, so each guard publishes it in {@code pg_locks}: as two shared advisory locks, each with half of the
  * resource's hash and half of the token. They block nothing, and last as long as the transaction.
@@ -24,19 +24,18 @@ import java.util.concurrent.locks.LockSupport;
 final class PostgresHolders {
     private static final Log LOG = Log.of(PostgresHolders.class);
 
-    /** How long an older holder may still take to commit. */
-    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     /** A failed statement aborts the transaction. Other products use the same driver, and a privilege may be revoked. */
     private static final String IS_SUPPORTED =
             """
             SELECT 1 FROM pg_proc
-            WHERE proname IN ('pg_try_advisory_xact_lock_shared', 'pg_terminate_backend', 'pg_lock_status', 'set_config')
+            WHERE proname IN ('pg_try_advisory_xact_lock_shared', 'pg_stat_clear_snapshot', 'pg_lock_status', 'set_config')
               AND version() LIKE 'PostgreSQL __.%' AND version() NOT LIKE '%-YB-%'
-            HAVING count(DISTINCT proname) = 4 AND bool_and(has_function_privilege(oid, 'EXECUTE'))
-              AND has_table_privilege('pg_locks', 'SELECT') AND has_table_privilege('pg_stat_activity', 'SELECT')""";
+            HAVING count(DISTINCT proname) = 4
+              AND bool_and(has_function_privilege(oid, 'EXECUTE') AND has_function_privilege(session_user, oid, 'EXECUTE'))
+              AND has_table_privilege(session_user, 'pg_locks', 'SELECT')
+              AND has_table_privilege(session_user, 'pg_stat_activity', 'SELECT')""";
 
     /** Only the first 16 guards of a transaction publish, since the server's lock table is small. */
     private static final String PUBLISH =
@@ -45,70 +44,161 @@ final class PostgresHolders {
               set_config('balsa.guards', concat(current_setting('balsa.guards', true), 'x'), true)
             WHERE length(concat(current_setting('balsa.guards', true))) < 16""";
 
-    /** The lock on the table distinguishes schemas. Terminating another user's session needs a privilege. */
+    /** A transaction would otherwise keep its first view of {@code pg_stat_activity}. */
+    private static final String CONTEXT =
+            "SELECT to_regclass(?)::oid, current_user <> session_user, pg_stat_clear_snapshot()";
+
+    /** The lock on the table distinguishes schemas. */
     private static final String OLDER =
             """
-            FROM (SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
-              WHERE usename = current_user AND datname = current_database() AND pid <> pg_backend_pid()
-              GROUP BY pid
-              HAVING bool_or(relation = to_regclass(?))
+            FROM pg_stat_activity a WHERE datname = current_database() AND pid <> pg_backend_pid() AND pid IN (
+              SELECT pid FROM pg_locks GROUP BY pid
+              HAVING bool_or(relation = ?::oid)
                 AND (max(objid::bigint) FILTER (WHERE objsubid = 2 AND classid = ?::oid) << 32)
-                  + max(objid::bigint) FILTER (WHERE objsubid = 2 AND classid = ?::oid) < ?) older""";
+                  + max(objid::bigint) FILTER (WHERE objsubid = 2 AND classid = ?::oid) < ?)""";
+
+    /** Not {@code state}: a client that freezes within a batch, a COPY or a large result leaves its connection "active". */
+    private static final String IDLE_AT =
+            """
+            CASE WHEN wait_event_type = 'Client'
+              THEN concat(state_change, ' ', (SELECT bytes_processed FROM pg_stat_progress_copy c WHERE c.pid = a.pid)) END""";
+
+    /** These versions do not report the progress of a COPY. */
+    private static final String IDLE_AT_BEFORE_14 =
+            "CASE WHEN wait_event_type = 'Client' AND (state <> 'active' OR query !~* 'std(in|out)') THEN state_change::text END";
 
     private static final Map<String, Boolean> SUPPORT = new ConcurrentHashMap<>();
 
-    private PostgresHolders() {}
-
-    /** Returns when no older holder is known to lock the row. Does nothing in other databases. */
-    static void displace(Connection connection, FencedRow row, String resource, Object key, long token)
-            throws SQLException {
-        if (!isSupported(connection)) {
-            return;
-        }
-        String name = row.tokenColumn().toLowerCase(Locale.ROOT) + " " + resource;
-        UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-        int high = (int) (hash.getMostSignificantBits() >>> 32);
-        int low = (int) hash.getLeastSignificantBits();
-        hasRows(connection, PUBLISH, high, (int) (token >>> 32), low, (int) token);
-
-        String tryLock = "SELECT 1 FROM " + row.table() + row.whereNotNewer() + " FOR NO KEY UPDATE SKIP LOCKED";
-        Object[] older = {row.table(), high, low, token};
-        long began = SystemClock.INSTANCE.nanoTime();
-        while (!hasRows(connection, tryLock, key, token)
-                && hasRows(connection, "SELECT 1 " + OLDER, older)
-                && !Thread.currentThread().isInterrupted()) {
-            if (SystemClock.INSTANCE.nanosSince(began) >= GRACE_NANOS) {
-                if (hasRows(connection, "SELECT pg_terminate_backend(pid) " + OLDER, older)) {
-                    LOG.warn(
-                            "terminated the transaction of a former holder of '{}', which blocked token {}",
-                            resource,
-                            token);
-                }
-                return;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+    /**
+     * The connection of a former holder.
+     *
+     * @param isVisible whether this user can see its activity
+     * @param idleAt changes whenever it makes progress; null unless the server is waiting for its client
+     */
+    record Holder(int pid, boolean isVisible, String idleAt) {
+        boolean isIdle() {
+            return idleAt != null;
         }
     }
 
-    private static boolean isSupported(Connection connection) throws SQLException {
+    private record Context(long tableOid, boolean hasRole) {}
+
+    interface RowReader<T> {
+        T read(ResultSet result) throws SQLException;
+    }
+
+    private final Connection connection;
+    private final FencedRow row;
+    private final String resource;
+    private final Object key;
+    private final long token;
+    private final int high;
+    private final int low;
+
+    PostgresHolders(Connection connection, FencedRow row, String resource, Object key, long token) {
+        this.connection = connection;
+        this.row = row;
+        this.resource = resource;
+        this.key = key;
+        this.token = token;
+        String name = row.tokenColumn().toLowerCase(Locale.ROOT) + " " + resource;
+        UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+        high = (int) (hash.getMostSignificantBits() >>> 32);
+        low = (int) hash.getLeastSignificantBits();
+    }
+
+    void publish() throws SQLException {
+        hasRows(connection, PUBLISH, high, (int) (token >>> 32), low, (int) token);
+    }
+
+    /** Never waits. Returns no holders if it has locked the row. */
+    List<Holder> lockRowOrListOlder() throws SQLException {
+        String tryLock = "SELECT 1 FROM " + row.table() + row.whereNotNewer() + " FOR NO KEY UPDATE SKIP LOCKED";
+        if (hasRows(connection, tryLock, key, token)) {
+            return List.of();
+        }
+        Context context = context();
+        String sql = "SELECT pid, state_change IS NOT NULL, " + idleAt() + " " + OLDER;
+        RowReader<Holder> reader = result -> new Holder(result.getInt(1), result.getBoolean(2), result.getString(3));
+        Object[] parameters = {context.tableOid(), high, low, token};
+        return context.hasRole() ? queryAsLogin(sql, reader, parameters) : query(connection, sql, reader, parameters);
+    }
+
+    /** Terminates a holder unless it has made progress meanwhile. Returns false if this user lacks the privilege. */
+    boolean terminate(Holder holder) throws SQLException {
+        String sql = "SELECT pg_terminate_backend(pid) " + OLDER + " AND pid = ? AND " + idleAt() + " = ?";
+        Object[] parameters = {context().tableOid(), high, low, token, holder.pid(), holder.idleAt()};
+        try {
+            if (queryAsLogin(sql, result -> result.getBoolean(1), parameters).contains(true)) {
+                LOG.warn(
+                        "terminated the transaction of a former holder of '{}', which blocked token {}",
+                        resource,
+                        token);
+            }
+            return true;
+        } catch (SQLException e) {
+            if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private Context context() throws SQLException {
+        return query(connection, CONTEXT, result -> new Context(result.getLong(1), result.getBoolean(2)), row.table())
+                .get(0);
+    }
+
+    private String idleAt() throws SQLException {
+        return connection.getMetaData().getDatabaseMajorVersion() >= 14 ? IDLE_AT : IDLE_AT_BEFORE_14;
+    }
+
+    /** Connections belong to the user that logged in, so a role from SET ROLE has no access to them. The rollback restores the role. */
+    private <T> List<T> queryAsLogin(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+        Savepoint before = connection.setSavepoint();
+        try {
+            hasRows(connection, "SELECT set_config('role', 'none', true)");
+            return query(connection, sql, reader, parameters);
+        } finally {
+            connection.rollback(before);
+            connection.releaseSavepoint(before);
+        }
+    }
+
+    static boolean isSupported(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         if (!"PostgreSQL".equals(database.getDatabaseProductName())) {
             return false;
         }
         String login = database.getUserName() + " " + database.getURL();
         if (!SUPPORT.containsKey(login)) {
-            SUPPORT.put(login, database.getDatabaseMajorVersion() >= 10 && hasRows(connection, IS_SUPPORTED));
+            boolean isSupported = database.getDatabaseMajorVersion() >= 10 && hasRows(connection, IS_SUPPORTED);
+            if (SUPPORT.put(login, isSupported) == null && !isSupported) {
+                LOG.warn(
+                        "fences of the database user '{}' can't terminate a frozen holder, which needs PostgreSQL 10 or later, advisory"
+                                + " locks, pg_locks and pg_stat_activity; grant access, or set idle_in_transaction_session_timeout",
+                        database.getUserName());
+            }
         }
         return SUPPORT.get(login);
     }
 
-    private static boolean hasRows(Connection connection, String sql, Object... parameters) throws SQLException {
+    static boolean hasRows(Connection connection, String sql, Object... parameters) throws SQLException {
+        return !query(connection, sql, result -> true, parameters).isEmpty();
+    }
+
+    static <T> List<T> query(Connection connection, String sql, RowReader<T> reader, Object... parameters)
+            throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 query.setObject(i + 1, parameters[i]);
             }
-            try (ResultSet rows = query.executeQuery()) {
-                return rows.next();
+            try (ResultSet result = query.executeQuery()) {
+                List<T> rows = new ArrayList<>();
+                while (result.next()) {
+                    rows.add(reader.read(result));
+                }
+                return rows;
             }
         }
     }

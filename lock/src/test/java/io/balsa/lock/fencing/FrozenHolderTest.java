@@ -1,7 +1,10 @@
 package io.balsa.lock.fencing;
 
 import static io.balsa.lock.fencing.TestDatabase.execute;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.DatabaseServer;
 import io.balsa.testrules.TestTimeouts;
@@ -11,6 +14,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +28,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyManager;
 
 /** To a real database, a frozen holder is a connection that sends nothing after its guard. */
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class FrozenHolderTest {
-    private static final JdbcFence FENCE = JdbcFence.inTable("fence").withLockWait(TestTimeouts.DEFAULT);
+    private static final JdbcFence FENCE = JdbcFence.inTable("fence");
+
+    /** It terminates a holder after the minimum of 2 s. */
+    private static final JdbcFence QUICK = FENCE.withLockWait(Duration.ofSeconds(4));
+
     private static final String APP = "&user=app";
 
     /** Its lower half is larger than that of the next token. */
@@ -36,6 +51,9 @@ class FrozenHolderTest {
 
     @AutoClose
     private static DatabaseServer mariaDb;
+
+    @AutoClose("shutdownNow")
+    private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @BeforeAll
     static void start(@TempDir Path one, @TempDir Path other) throws IOException, SQLException {
@@ -50,9 +68,11 @@ class FrozenHolderTest {
                     """
                     CREATE SCHEMA tenant; CREATE TABLE tenant.fence (LIKE fence INCLUDING ALL);
                     CREATE TABLE orders (id INT PRIMARY KEY, token BIGINT); INSERT INTO orders SELECT generate_series(1, 10000);
-                    CREATE USER app; CREATE USER restricted;
-                    GRANT USAGE ON SCHEMA tenant TO PUBLIC; GRANT ALL ON fence, tenant.fence, orders TO PUBLIC;
-                    REVOKE ALL ON pg_locks FROM PUBLIC; GRANT SELECT ON pg_locks TO app""");
+                    CREATE USER app; CREATE USER restricted; CREATE ROLE tenant ROLE app;
+                    CREATE USER observer IN ROLE pg_read_all_stats; CREATE USER operator IN ROLE pg_read_all_stats, pg_signal_backend;
+                    CREATE TABLE lines (line TEXT);
+                    GRANT USAGE ON SCHEMA tenant TO PUBLIC; GRANT ALL ON fence, tenant.fence, orders, lines TO PUBLIC;
+                    REVOKE ALL ON pg_locks FROM PUBLIC; GRANT SELECT ON pg_locks TO app, observer, operator""");
         }
     }
 
@@ -105,6 +125,7 @@ class FrozenHolderTest {
         "same lease,app,app,0",
         "newer holder,app,app,-1",
         "other user,balsa,app,1",
+        "may only observe,app,observer,1",
         "no privilege,restricted,restricted,1"
     })
     void postgresSparesOtherHoldersAndBoundsTheWait(String resource, String holderUser, String waiterUser, long ahead)
@@ -145,5 +166,157 @@ class FrozenHolderTest {
             FENCE.guard(next, "idle", 2);
             assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
         }
+    }
+
+    private Future<?> guardAsync(JdbcFence fence, Connection connection, String resource, long token) {
+        return threads.submit(() -> {
+            try {
+                fence.guard(connection, resource, token);
+                return null;
+            } catch (SQLException e) {
+                connection.rollback();
+                throw e;
+            }
+        });
+    }
+
+    private static String valueOf(Connection connection, String expression) throws SQLException {
+        return PostgresHolders.query(connection, "SELECT " + expression, result -> result.getString(1))
+                .get(0);
+    }
+
+    private static CopyManager copies(Connection connection) throws SQLException {
+        return connection.unwrap(PGConnection.class).getCopyAPI();
+    }
+
+    @Test
+    void aFormerHolderThatExecutesStatementsOutlastsTheWait() throws Exception {
+        try (Connection former = postgres.begin(APP);
+                Connection next = postgres.begin(APP)) {
+            FENCE.guard(former, "working", 1);
+            Future<?> guard = guardAsync(QUICK, next, "working", 2);
+            await().until(() -> valueOf(former, "1") != null && guard.isDone());
+            assertThatThrownBy(guard::get).hasMessageContaining("locked for 4 s");
+            former.commit();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aFormerHolderThatFeedsACopyOutlastsTheTimeoutOfTheDatabase() throws Exception {
+        try (Connection former = postgres.begin(APP);
+                Connection next = postgres.begin(APP)) {
+            FENCE.guard(former, "copying", 1);
+            CopyIn copy = copies(former).copyIn("COPY lines FROM STDIN");
+            execute(next, "SET lock_timeout = '4s'");
+            Future<?> guard = guardAsync(FENCE, next, "copying", 2);
+            await().until(() -> {
+                copy.writeToCopy(new byte[] {'x', '\n'}, 0, 2);
+                copy.flushCopy();
+                return guard.isDone();
+            });
+            assertThatThrownBy(guard::get).hasMessageContaining("lock timeout");
+            copy.endCopy();
+            former.commit();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,1", "true,2", "false,1"})
+    @Tag("full")
+    void aGuardWaitsForALongTransaction(boolean isPostgres, long token) throws Exception {
+        DatabaseServer server = isPostgres ? postgres : mariaDb;
+        try (Connection first = server.begin("");
+                Connection second = server.begin("")) {
+            FENCE.guard(first, "long" + token, 1);
+            Future<?> guard = guardAsync(FENCE, second, "long" + token, token);
+            valueOf(first, isPostgres ? "pg_sleep(13)" : "sleep(13)");
+            first.commit();
+            guard.get();
+            if (isPostgres) {
+                assertThat(valueOf(second, "current_setting('lock_timeout')")).isEqualTo("0");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"after more work", "in a COPY", "in a result", "after an error", "with two transactions"})
+    @Tag("full")
+    void aHolderIsTerminatedWhereverItFreezes(String where) throws Exception {
+        try (Connection frozen = postgres.begin(APP);
+                Connection queued = postgres.begin(APP);
+                Connection next = postgres.begin("&user=operator")) {
+            FENCE.guard(frozen, where, 1);
+            if (where.equals("with two transactions")) {
+                assertThat(guardAsync(FENCE, queued, where, 1)).isNotDone();
+                await().until(() ->
+                        valueOf(frozen, "bool_and(granted) FROM pg_locks").equals("f"));
+            }
+            Future<?> guard = guardAsync(FENCE, next, where, 2);
+            switch (where) {
+                case "after more work" -> valueOf(frozen, "pg_sleep(2)");
+                case "in a COPY" -> copies(frozen).copyIn("COPY lines FROM STDIN");
+                case "in a result" -> copies(frozen).copyOut("COPY (SELECT repeat('x', 100000) FROM orders) TO STDOUT");
+                case "after an error" -> {
+                    frozen.setSavepoint();
+                    assertThatThrownBy(() -> valueOf(frozen, "1 / 0")).isInstanceOf(SQLException.class);
+                }
+                default -> {}
+            }
+            guard.get();
+            next.commit();
+        }
+    }
+
+    /** The role also selects the schema, by the default search path. */
+    @Test
+    void terminationWorksUnderSetRoleAndKeepsTheRole() throws SQLException {
+        try (Connection frozen = postgres.begin(APP);
+                Connection next = postgres.begin(APP)) {
+            execute(frozen, "SET ROLE tenant");
+            execute(next, "SET LOCAL ROLE tenant");
+            FENCE.guard(frozen, "role", 1);
+            QUICK.guard(next, "role", 2);
+            assertThat(valueOf(next, "current_user")).isEqualTo("tenant");
+            next.commit();
+            assertThat(valueOf(next, "current_user")).isEqualTo("app");
+            assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eitherHolderCanTurnTerminationOff(boolean isFormer) throws SQLException {
+        JdbcRowFence rows = JdbcRowFence.on("orders", "id", "token").withLockWait(Duration.ofSeconds(1));
+        try (Connection former = postgres.begin(APP);
+                Connection next = postgres.begin(APP)) {
+            rows.withTermination(!isFormer).guard(former, 2, 1);
+            assertThatThrownBy(() -> rows.withTermination(isFormer).guard(next, 2, 2))
+                    .hasMessageContaining("locked for 1 s");
+            former.commit();
+        }
+    }
+
+    @Test
+    void postgresDetectsADeadlockOfGuards() throws SQLException {
+        try (Connection one = postgres.begin(APP);
+                Connection other = postgres.begin(APP)) {
+            FENCE.guard(one, "left", 1);
+            FENCE.guard(other, "right", 1);
+            List<Future<?>> guards = List.of(guardAsync(FENCE, one, "right", 2), guardAsync(FENCE, other, "left", 2));
+            assertThat(guards.stream().map(guard -> catchThrowable(guard::get)).filter(Objects::nonNull))
+                    .singleElement()
+                    .asString()
+                    .contains("deadlock detected");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({",,5000", "1000,,2000", "60000,,30000", "86400000,,30000", ",60000,5000", "60000,6000,3000"})
+    void aLongerWaitAllowsALongerIdleTime(Long fenceMillis, Long databaseMillis, long idleMillis) {
+        assertThat(PostgresWait.maxIdleMillis(
+                        Objects.requireNonNullElse(fenceMillis, Long.MAX_VALUE),
+                        Objects.requireNonNullElse(databaseMillis, Long.MAX_VALUE)))
+                .isEqualTo(idleMillis);
     }
 }

@@ -41,6 +41,7 @@ final class LockServer implements AutoCloseable {
     private final RedisKeys keys;
     private final Loop loop;
     private final Repeated repeated;
+    private final ServerSilence silence;
 
     /** Owners of requests with an unknown outcome. They may have a lock now, or may still get it. */
     private final Set<String> unsettled = ConcurrentHashMap.newKeySet();
@@ -59,6 +60,7 @@ final class LockServer implements AutoCloseable {
         this.keys = new RedisKeys(options.keyPrefix());
         this.loop = loop;
         this.repeated = new Repeated(loop, FIRST_PAUSE, LONGEST_PAUSE);
+        this.silence = new ServerSilence(options.requestTimeout().toNanos());
     }
 
     /** For messages. */
@@ -74,7 +76,7 @@ final class LockServer implements AutoCloseable {
     CompletableFuture<LockAnswer> acquire(String key, String owner, long ttlMillis) {
         String[] names = {keys.lock(key), keys.token(), keys.abandoned(owner)};
         asking.add(owner);
-        return requests.once(Scripts.ACQUIRE.<List<Object>>with(names, owner, Long.toString(ttlMillis + GRAIN_MILLIS)))
+        return once(Scripts.ACQUIRE.<List<Object>>with(names, owner, Long.toString(ttlMillis + GRAIN_MILLIS)))
                 .handle((answer, failure) -> {
                     try {
                         return answered(owner, answer, failure);
@@ -82,6 +84,19 @@ final class LockServer implements AutoCloseable {
                         asking.remove(owner);
                     }
                 });
+    }
+
+    private <T> CompletableFuture<T> once(RedisRequests.Sender<T> request) {
+        long sentNanos = loop.nanoTime();
+        silence.sent(sentNanos);
+        CompletableFuture<T> response = requests.once(request);
+        response.thenRun(() -> silence.responded(sentNanos, loop.nanoTime()));
+        return response;
+    }
+
+    /** See {@link ServerSilence#untilSilentFor}. */
+    long nanosUntilSilentFor(long durationNanos) {
+        return silence.untilSilentFor(durationNanos, loop.nanoTime());
     }
 
     private LockAnswer answered(String owner, List<Object> answer, Throwable failure) {
@@ -161,7 +176,7 @@ final class LockServer implements AutoCloseable {
                         keys.released(key),
                         Long.toString(ABANDONED_MILLIS))
                 : Scripts.RELEASE.with(new String[] {keys.lock(key)}, owner, keys.released(key));
-        return requests.once(request).thenApply(count -> count == 1);
+        return once(request).thenApply(count -> count == 1);
     }
 
     @Override

@@ -26,14 +26,15 @@ final class ServerQuorum implements Servers {
 
     private static final long SHORTEST_PAUSE_MILLIS = 5;
 
-    /** A failed attempt waits up to this long for its release before it reports its result. */
-    private static final long GIVE_BACK_MILLIS = 250;
+    /** After this long without a response, a server delays neither a split vote nor the release of a failed attempt. */
+    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final List<LockServer> servers;
     private final Loop loop;
     private final User user;
     private final String holderName;
     private final Duration poll;
+    private final long requestTimeoutNanos;
 
     ServerQuorum(List<LockServer> servers, RedisLockOptions options, Loop loop, User user) {
         this.servers = List.copyOf(servers);
@@ -41,6 +42,7 @@ final class ServerQuorum implements Servers {
         this.user = user;
         this.holderName = options.holderName();
         this.poll = options.pollInterval();
+        this.requestTimeoutNanos = options.requestTimeout().toNanos();
     }
 
     private int majority() {
@@ -71,13 +73,34 @@ final class ServerQuorum implements Servers {
                 .map(server -> server.acquire(key, holding.id(), ttlMillis)
                         .thenApply(answer -> answer.kind() == LockAnswer.Kind.GRANTED))
                 .toList();
-        return Votes.count(votes, majority()).thenCompose(result -> {
-            if (result.isCarried()) {
-                // RedisBackend releases a grant that came too late, and asks again.
-                return CompletableFuture.completedFuture(new Attempt.Granted(holding));
-            }
-            return giveBack(holding, votes).thenApply(done -> refused(result));
-        });
+        List<CompletableFuture<Boolean>> counted =
+                votes.stream().map(CompletableFuture::copy).toList();
+        return Votes.count(counted, majority(), () -> skipSilentServers(acquisition, counted))
+                .thenCompose(result -> {
+                    if (result.isCarried()) {
+                        // RedisBackend releases a grant that came too late, and asks again.
+                        return CompletableFuture.completedFuture(new Attempt.Granted(holding));
+                    }
+                    return giveBack(holding, votes).thenApply(done -> refused(result));
+                });
+    }
+
+    /** Counts silent servers as votes against. Otherwise, the contenders of each split vote would block the lock for a request timeout. */
+    private void skipSilentServers(Acquisition acquisition, List<CompletableFuture<Boolean>> votes) {
+        // A waiter only loses one attempt. A caller without a wait would be told that the lock is held.
+        boolean isLastAttempt = loop.nanoTime() - acquisition.untilNanos(false) >= 0;
+        long silenceNanos = isLastAttempt ? requestTimeoutNanos : SILENCE_NANOS;
+        for (int i = 0; i < votes.size(); i++) {
+            falseAfter(servers.get(i).nanosUntilSilentFor(silenceNanos), votes.get(i));
+        }
+    }
+
+    private CompletableFuture<Boolean> falseAfter(long delayNanos, CompletableFuture<Boolean> result) {
+        if (!result.isDone()) {
+            Runnable cancel = loop.schedule(delayNanos, () -> result.complete(false));
+            result.whenComplete((value, failure) -> cancel.run());
+        }
+        return result;
     }
 
     /**
@@ -90,18 +113,15 @@ final class ServerQuorum implements Servers {
         CompletableFuture<?>[] back = new CompletableFuture<?>[votes.size()];
         for (int i = 0; i < back.length; i++) {
             LockServer server = servers.get(i);
-            back[i] = votes.get(i)
+            CompletableFuture<Boolean> release = votes.get(i)
                     .exceptionally(failure -> server.isUnsettled(holding.id()))
                     .thenCompose(
                             mayHave -> mayHave ? server.release(holding) : CompletableFuture.completedFuture(false))
                     .exceptionally(failure -> false);
+            user.isUnderWay(release);
+            back[i] = falseAfter(Math.min(SILENCE_NANOS, server.nanosUntilSilentFor(SILENCE_NANOS)), release.copy());
         }
-        CompletableFuture<Void> all = CompletableFuture.allOf(back);
-        user.isUnderWay(all);
-        CompletableFuture<Void> told = all.copy();
-        Runnable cancel = loop.schedule(TimeUnit.MILLISECONDS.toNanos(GIVE_BACK_MILLIS), () -> told.complete(null));
-        told.whenComplete((done, failure) -> cancel.run());
-        return told;
+        return CompletableFuture.allOf(back);
     }
 
     private Attempt refused(Votes.Result result) {

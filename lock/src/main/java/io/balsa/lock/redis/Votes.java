@@ -42,12 +42,14 @@ final class Votes {
     private final CompletableFuture<Result> decided = new CompletableFuture<>();
     private final int needed;
     private final int all;
+    private final Runnable onSplit;
     private int yes;
     private int no;
 
-    private Votes(int needed, int all) {
+    private Votes(int needed, int all, Runnable onSplit) {
         this.needed = needed;
         this.all = all;
+        this.onSplit = onSplit;
     }
 
     /**
@@ -56,7 +58,12 @@ final class Votes {
      * @param votes fail only with {@link RedisFailure}
      */
     static CompletableFuture<Result> count(List<CompletableFuture<Boolean>> votes, int needed) {
-        Votes count = new Votes(needed, votes.size());
+        return count(votes, needed, () -> {});
+    }
+
+    /** @param onSplit runs once if as many servers as needed have voted, and the result still depends on the others */
+    static CompletableFuture<Result> count(List<CompletableFuture<Boolean>> votes, int needed, Runnable onSplit) {
+        Votes count = new Votes(needed, votes.size(), onSplit);
         votes.forEach(vote -> vote.whenComplete(count::add));
         return count.decided;
     }
@@ -75,6 +82,8 @@ final class Votes {
         }
         if (result.isDecided()) {
             decided.complete(result);
+        } else if (failure == null && result.yes() + result.no() == needed) {
+            onSplit.run();
         }
     }
 }

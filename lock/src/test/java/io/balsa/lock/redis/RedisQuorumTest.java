@@ -17,7 +17,9 @@ import io.lettuce.core.api.sync.RedisCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -195,5 +197,30 @@ class RedisQuorumTest {
         assertThatThrownBy(() -> RedisLock.quorum(List.of(uris().get(0), uris().get(1), uris().get(0))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("named twice");
+    }
+
+    @Test
+    void aSplitVoteDoesNotWaitForAFrozenServer() {
+        DistributedLock locks = open(OPTIONS.withRequestTimeout(Duration.ofMinutes(1)));
+        ask(1, redis -> redis.set(LOCK, "another:1"));
+        servers.get(0).pause(true);
+        try {
+            CompletableFuture<LockLease> waiting = locks.acquireAsync(KEY, LONG, PATIENCE);
+            // Each attempt draws a token. The request timeout leaves time for only one that waits for all servers.
+            Set<String> tokens = new HashSet<>();
+            await().until(() -> tokens.add(ask(2, redis -> redis.get("balsa:token"))) && tokens.size() > 5);
+            ask(1, redis -> redis.del(LOCK));
+            assertThat(waiting).succeedsWithin(PATIENCE);
+        } finally {
+            servers.get(0).pause(false);
+        }
+    }
+
+    @Test
+    void aSlowServerStillDecidesASplitVoteForACallerWithoutAWait() {
+        DistributedLock locks = open();
+        ask(1, redis -> redis.set(LOCK, "another:1"));
+        servers.get(0).command("CLIENT PAUSE 1500");
+        assertThat(locks.tryAcquire(KEY, LONG)).isPresent();
     }
 }

@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.sqlite.SQLiteConnection;
@@ -48,22 +49,44 @@ class SqliteStore implements DiskState, Verifiable {
     @Override
     public List<byte[]> apply(List<Command> commands, byte[] position) throws SQLException {
         List<byte[]> results = new ArrayList<>();
+        BitSet rejected = new BitSet();
         run(db, "BEGIN IMMEDIATE"); // data and position in one transaction
-        for (Command command : commands) {
-            String[] pair = new String(command.bytes(), UTF_8).split("=", 2);
+        while (results.size() < commands.size()) {
+            int next = results.size();
+            run(db, "SAVEPOINT command");
             try {
-                run(db, "REPLACE INTO prices VALUES (?, ?)", pair[0], pair.length == 2 ? pair[1] : null);
-                results.add(null);
+                results.add(rejected.get(next) ? "rejected".getBytes(UTF_8) : execute(db, commands.get(next)));
+                run(db, "RELEASE command");
             } catch (SQLException e) {
                 if (e.getErrorCode() != SQLiteErrorCode.SQLITE_CONSTRAINT.code) {
-                    throw e; // FULL, IOERR, CORRUPT and BUSY happen on this member only
+                    throw e; // FULL, IOERR, NOMEM, CORRUPT and BUSY happen on this member only
                 }
-                results.add("rejected".getBytes(UTF_8)); // the same on all members
+                rejected.set(next); // the same on all members
+                if (!undoCommand()) { // SQLite has rolled back the whole batch, so start over
+                    results.clear();
+                    run(db, "BEGIN IMMEDIATE");
+                }
             }
         }
         run(db, "REPLACE INTO balsa VALUES (?, ?)", 1, position);
         run(db, "COMMIT");
         return results;
+    }
+
+    byte[] execute(Connection transaction, Command command) throws SQLException { // your SQL, and its result
+        String[] pair = new String(command.bytes(), UTF_8).split("=", 2);
+        run(transaction, "REPLACE INTO prices VALUES (?, ?)", pair[0], pair.length == 2 ? pair[1] : null);
+        return null;
+    }
+
+    private boolean undoCommand() {
+        try {
+            run(db, "ROLLBACK TO command");
+            run(db, "RELEASE command");
+            return true;
+        } catch (SQLException noSavepoint) {
+            return false; // if the transaction is still open, the next BEGIN throws
+        }
     }
 
     @Override

@@ -1,31 +1,46 @@
 package io.balsa.discovery.balance;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.core.JsonParseException;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.statemachine.session.ServiceInstance;
+import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.SocketChannel;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 
 /** The rules are about what the JDK throws, so it is asked, at ports of this test. */
 class CallFailuresTest {
@@ -134,5 +149,84 @@ class CallFailuresTest {
                         new InterruptedException()))
                 .noneMatch(CallFailures::isOfInstance)
                 .noneMatch(CallFailures::isNotSent);
+    }
+
+    @Test
+    void aRefusedReconnectDoesNotHideThatTheRequestWasSent() throws IOException {
+        OkHttpClient okHttp =
+                new OkHttpClient.Builder().readTimeout(Duration.ZERO).build();
+        List<InstanceCall<?, IOException>> posts = List.of(
+                instance -> okHttp.newCall(new Request.Builder()
+                                .url(urlOf(instance))
+                                .post(RequestBody.create(new byte[1]))
+                                .build())
+                        .execute()
+                        .body()
+                        .string(),
+                instance -> {
+                    HttpURLConnection connection =
+                            (HttpURLConnection) urlOf(instance).openConnection();
+                    connection.setDoOutput(true);
+                    connection.getOutputStream().write(0);
+                    return connection.getResponseCode();
+                });
+        for (InstanceCall<?, IOException> post : posts) {
+            try (ServerSocket server = new ServerSocket(LocalPorts.free(), 50, InetAddress.getLoopbackAddress())) {
+                ServiceInstance instance = ServiceInstance.of("orders", "1", "127.0.0.1", server.getLocalPort());
+                CompletableFuture<Throwable> second = CompletableFuture.supplyAsync(() -> catchThrowable(() -> {
+                    post.to(instance);
+                    post.to(instance);
+                }));
+                dieAtSecondRequest(server);
+                assertThat(second.join())
+                        .matches(CallFailures::isOfInstance)
+                        .matches(failure -> !CallFailures.isNotSent(failure));
+                assertThat(catchThrowable(() -> post.to(instance))).matches(CallFailures::isNotSent);
+            }
+        }
+    }
+
+    private static URL urlOf(ServiceInstance instance) throws IOException {
+        return URI.create("http://127.0.0.1:" + instance.port() + "/").toURL();
+    }
+
+    private static void dieAtSecondRequest(ServerSocket server) throws IOException {
+        try (Socket connection = server.accept()) {
+            server.close();
+            readRequest(connection);
+            connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(US_ASCII));
+            readRequest(connection);
+        }
+    }
+
+    private static void readRequest(Socket connection) throws IOException {
+        while (connection.getInputStream().read() > 0) {
+            // The body is a zero byte.
+        }
+    }
+
+    @Test
+    void onlyKnownWrappersAreSearched() {
+        assertThat(List.of(
+                        catchThrowable(Mono.error(new ConnectException())::block),
+                        new CompletionException(new RuntimeException(new ConnectException())),
+                        new SocketTimeoutException("Connect timed out"),
+                        new SocketTimeoutException("Connect Timeout")))
+                .allMatch(CallFailures::isNotSent)
+                .allMatch(CallFailures::isOfInstance);
+        assertThat(List.of(
+                        catchThrowable(() -> Mono.never().block(Duration.ofMillis(1))),
+                        catchThrowable(Mono.error(new SocketTimeoutException())::block),
+                        new ReadTimeoutException(),
+                        new IOException("after the request", new ConnectException())))
+                .noneMatch(CallFailures::isNotSent)
+                .allMatch(CallFailures::isOfInstance);
+        assertThat(List.of(
+                        new RuntimeException(new SQLException(new ConnectException())),
+                        new RuntimeException("charged, but the receipt was not mailed", new ConnectException()),
+                        new RuntimeException(new JsonParseException("not JSON")),
+                        new RuntimeException(new IOException(new InterruptedException()))))
+                .noneMatch(CallFailures::isNotSent)
+                .noneMatch(CallFailures::isOfInstance);
     }
 }

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Mono;
 
 class ServiceClientTest {
     /** Lets each wait be over at once, and keeps how long it was. */
@@ -234,5 +236,32 @@ class ServiceClientTest {
                     .hasMessageContaining("service 'orders' has no instance");
         }
         assertThat(timer.waits).hasSize(2);
+    }
+
+    @Test
+    void theWrapperOfAnHttpClientFailsOverAndEjects() {
+        for (int i = 0; i < 90; i++) {
+            client.call(instance -> {
+                called.add(instance.id());
+                return instance.id().equals("i0")
+                        ? Mono.error(new ConnectException()).block()
+                        : "ok";
+            });
+        }
+        assertThat(called)
+                .filteredOn("i0"::equals)
+                .hasSize(EjectionConfig.defaults().failures());
+    }
+
+    @Test
+    void callersAndTheirRulesGetTheWrapperOfAnHttpClient() {
+        RuntimeException wrapper = Exceptions.propagate(new ConnectException());
+        List<Throwable> tested = new ArrayList<>();
+        assertThatThrownBy(
+                        client.retryingOn(tested::add).callAsync(instance -> CompletableFuture.failedFuture(wrapper))
+                                ::join)
+                .cause()
+                .isSameAs(wrapper);
+        assertThat(tested).containsOnly(wrapper);
     }
 }

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The rows of the Java client, of sagas and of users. The loads find out where the code has those limits that are no public constants. */
 final class FeatureLimits {
@@ -32,6 +34,8 @@ final class FeatureLimits {
             Limit.of("commands queued or in flight per session", budget -> 64 << 20)
                     .java((trial, limit) -> trial.flood(
                             80, "may have " + limit + " bytes", i -> putOf(trial, trial.name("k"), 1 << 20))),
+            Limit.of("waits per session", budget -> 10_000)
+                    .java((trial, limit) -> trial.expect(() -> queueForLock(trial, limit))),
             Limit.of("name of a saga or step, in UTF-8", budget -> 64)
                     .java((trial, limit) -> trial.boundary(limit, "64", n -> start(trial, "n".repeat(n), "1", ""))),
             Limit.of("ID of a saga, in UTF-8", budget -> 256)
@@ -58,6 +62,17 @@ final class FeatureLimits {
             }));
 
     private FeatureLimits() {}
+
+    private static void queueForLock(Trial trial, long limit) {
+        Duration hour = Duration.ofHours(1);
+        Supplier<CompletableFuture<?>> acquire =
+                () -> trial.session().locks().acquireAsync(trial.name("lock"), hour, hour);
+        assertThat(trial.newSession().locks().acquire(trial.name("lock"), hour, Duration.ZERO))
+                .isPresent();
+        List<CompletableFuture<?>> waits = Stream.generate(acquire).limit(limit).toList();
+        trial.rejects("too many waits: " + limit, acquire);
+        assertThat(waits).noneMatch(CompletableFuture::isDone);
+    }
 
     /** One below the limit, a step still begins. At the limit, the process executes no further saga. */
     private static void hang(Trial trial, long limit) {

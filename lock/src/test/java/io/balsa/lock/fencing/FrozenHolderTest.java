@@ -190,6 +190,23 @@ class FrozenHolderTest {
     }
 
     @Test
+    void aFormerHolderWithinAStatementOutlastsTheWait() throws Exception {
+        try (Connection former = postgres.begin(APP);
+                Connection gate = postgres.begin(APP);
+                Connection next = postgres.begin(APP)) {
+            FENCE.guard(former, "statement", 1);
+            valueOf(gate, "pg_advisory_xact_lock(1)");
+            Future<?> statement = threads.submit(() -> valueOf(former, "pg_advisory_xact_lock(1)"));
+            await().until(() -> valueOf(gate, "bool_and(granted) FROM pg_locks").equals("f"));
+            assertThatThrownBy(() -> QUICK.guard(next, "statement", 2)).hasMessageContaining("locked for 4 s");
+            gate.commit();
+            statement.get();
+            former.commit();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aFormerHolderThatExecutesStatementsOutlastsTheWait() throws Exception {
         try (Connection former = postgres.begin(APP);
                 Connection next = postgres.begin(APP)) {

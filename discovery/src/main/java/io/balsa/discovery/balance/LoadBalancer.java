@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
  * {@link LoadBalancingStrategy}. These instances get no calls:
  *
  * <ul>
- *   <li>instances of weight 0;
+ *   <li>instances of weight 0, and those that the {@link InstanceFilter} excludes;
  *   <li>unhealthy instances, unless fewer than half of the instances are healthy. Then the unhealthy ones get calls too, because
- *       the health check may be wrong, and the others could not handle all calls;
+ *       the health check may be wrong, and the others could not handle all calls. {@link InstanceFilter#withHealthyOnly} turns that off;
  *   <li>instances that failed several calls in a row, for some time; see {@link EjectionConfig}.
  * </ul>
  *
@@ -50,20 +50,37 @@ public final class LoadBalancer implements AutoCloseable {
      * @throws RequestException if the discovery is closed
      */
     public static LoadBalancer watching(ServiceDiscovery discovery, String service, LoadBalancerConfig config) {
-        return watching(discovery, service, config, TIMER, () -> ThreadLocalRandom.current()
+        return watching(discovery, service, config, InstanceFilter.any());
+    }
+
+    /** Like {@link #watching(ServiceDiscovery, String, LoadBalancerConfig)}, over the instances that match a filter. */
+    public static LoadBalancer watching(
+            ServiceDiscovery discovery, String service, LoadBalancerConfig config, InstanceFilter filter) {
+        return watching(discovery, service, config, filter, TIMER, () -> ThreadLocalRandom.current()
                 .nextLong());
     }
 
     static LoadBalancer watching(
-            ServiceDiscovery discovery, String service, LoadBalancerConfig config, Timer timer, LongSupplier random) {
-        Pool pool = new Pool(service, config, timer, random);
+            ServiceDiscovery discovery,
+            String service,
+            LoadBalancerConfig config,
+            InstanceFilter filter,
+            Timer timer,
+            LongSupplier random) {
+        Pool pool = new Pool(service, config, filter, timer, random);
         return new LoadBalancer(service, pool, PoolUpdater.begin(discovery, service, pool, timer));
     }
 
     /** Balances over a fixed list of instances, without a registry. */
     public static LoadBalancer among(String service, Collection<ServiceInstance> instances, LoadBalancerConfig config) {
-        Pool pool = new Pool(
-                service, config, TIMER, () -> ThreadLocalRandom.current().nextLong());
+        return among(service, instances, config, InstanceFilter.any());
+    }
+
+    /** Balances over the instances of a fixed list that match a filter. */
+    public static LoadBalancer among(
+            String service, Collection<ServiceInstance> instances, LoadBalancerConfig config, InstanceFilter filter) {
+        Pool pool = new Pool(service, config, filter, TIMER, () -> ThreadLocalRandom.current()
+                .nextLong());
         pool.list(instances);
         return new LoadBalancer(service, pool, null);
     }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +49,7 @@ final class Pool {
 
     private final String service;
     private final LoadBalancerConfig config;
+    private final InstanceFilter filter;
     private final Timer timer;
     private final LongSupplier random;
     private final ZonePreference zones;
@@ -59,7 +61,7 @@ final class Pool {
     private final SlowStart slowStart;
     private final Ejections ejections;
     private final HashSlots slots;
-    private int weightedCount;
+    private int eligibleCount;
     private boolean wasListed;
     private boolean isProtecting;
     private boolean isClosed;
@@ -79,9 +81,10 @@ final class Pool {
     /** Null until the first list, and after {@link #forget}. */
     private volatile Candidates candidates;
 
-    Pool(String service, LoadBalancerConfig config, Timer timer, LongSupplier random) {
+    Pool(String service, LoadBalancerConfig config, InstanceFilter filter, Timer timer, LongSupplier random) {
         this.service = service;
         this.config = config;
+        this.filter = Objects.requireNonNull(filter, "filter");
         this.timer = timer;
         this.random = random;
         zones = new ZonePreference(config.zone());
@@ -105,14 +108,14 @@ final class Pool {
         } else if (update instanceof Changed changed) {
             String id = changed.instance().id();
             Member before = members.get(id);
-            weightedCount -= before != null && before.weight() > 0 ? 1 : 0;
+            eligibleCount -= isEligible(before) ? 1 : 0;
             if (changed.kind() == Kind.REMOVED) {
                 remove(id);
             } else {
                 put(changed.instance());
             }
             Member after = members.get(id);
-            weightedCount += after != null && after.weight() > 0 ? 1 : 0;
+            eligibleCount += isEligible(after) ? 1 : 0;
             if (!amend(before, after)) {
                 amendments = null;
                 renewSoon();
@@ -133,8 +136,7 @@ final class Pool {
             return false;
         }
         long now = timer.nanoTime();
-        boolean isUsable =
-                after != null && after.weight() > 0 && !ejections.isOut(after) && (isProtecting || isWell(after));
+        boolean isUsable = isEligible(after) && !ejections.isOut(after) && (isProtecting || isWell(after));
         double capacity = isUsable ? slowStart.capacityOf(after, now) : 0;
         double share = isUsable ? zones.shareOf(after, capacity) : 0;
         double shareBefore = before == null || before.place() == Member.NOWHERE ? 0 : before.share();
@@ -171,6 +173,11 @@ final class Pool {
     private void scheduleRenewal(long delayNanos) {
         cancelNext.run();
         cancelNext = delayNanos == Long.MAX_VALUE ? () -> {} : timer.schedule(delayNanos, this::timePassed);
+    }
+
+    /** Only these members get calls, and count for the limit of ejections and for whether most are unhealthy. False for null. */
+    private boolean isEligible(Member member) {
+        return member != null && member.weight() > 0 && filter.matches(member.instance());
     }
 
     private static boolean isWell(Member member) {
@@ -229,7 +236,7 @@ final class Pool {
         if (members.get(member.id()) != member) {
             return;
         }
-        long nanos = ejections.eject(member, weightedCount, timer.nanoTime());
+        long nanos = ejections.eject(member, eligibleCount, timer.nanoTime());
         if (nanos > 0) {
             LOG.warn(
                     "service '{}': instance '{}' failed {} times in a row, and gets no calls for {}",
@@ -261,9 +268,10 @@ final class Pool {
         // An instance with weight 0 requests no calls.
         List<Member> weighted =
                 members.values().stream().filter(member -> member.weight() > 0).toList();
-        weightedCount = weighted.size();
-        ejections.review(weighted.size(), now).forEach(this::takeBack);
-        List<Member> usable = usable(weighted);
+        List<Member> eligible = weighted.stream().filter(this::isEligible).toList();
+        eligibleCount = eligible.size();
+        ejections.review(eligible.size(), now).forEach(this::takeBack);
+        List<Member> usable = usable(eligible);
         slowStart.apply(usable, now);
         zones.apply(weighted, usable);
         amendments = null;
@@ -291,11 +299,11 @@ final class Pool {
     }
 
     /** The healthy members; if they are less than half, the unhealthy ones too. */
-    private List<Member> usable(List<Member> weighted) {
+    private List<Member> usable(List<Member> eligible) {
         List<Member> in =
-                weighted.stream().filter(member -> !ejections.isOut(member)).toList();
+                eligible.stream().filter(member -> !ejections.isOut(member)).toList();
         List<Member> well = in.stream().filter(Pool::isWell).toList();
-        boolean isProtected = 2 * well.size() < weighted.size();
+        boolean isProtected = !filter.isHealthyOnly() && 2 * well.size() < eligible.size();
         if (isProtected != isProtecting) {
             isProtecting = isProtected;
             if (isProtected) {
@@ -303,7 +311,7 @@ final class Pool {
                         "service '{}': only {} of {} instances are well; unhealthy ones get calls again",
                         service,
                         well.size(),
-                        weighted.size());
+                        eligible.size());
             } else {
                 LOG.info("service '{}': most instances are well again; unhealthy ones get no calls", service);
             }
@@ -335,11 +343,21 @@ final class Pool {
     }
 
     private Candidates empty() {
-        String message = members.isEmpty()
-                ? "service '" + service + "' has no instance; start one, or check the service's name"
-                : "service '" + service + "' has only instances of weight 0 (" + members.size()
-                        + "); give one a weight from 1 on";
+        String message = "service '" + service + "' has " + whyEmpty();
         return refusal(() -> new NoInstanceException(message));
+    }
+
+    private String whyEmpty() {
+        if (members.isEmpty()) {
+            return "no instance; start one, or check the service's name";
+        }
+        long matching = members.values().stream()
+                .map(Member::instance)
+                .filter(filter::matches)
+                .count();
+        return matching == 0
+                ? "no " + filter + "; start one, or change the filter"
+                : "only instances of weight 0 (" + matching + "); give one a weight from 1 on";
     }
 
     private Candidates refusal(Supplier<NotAppliedException> failure) {

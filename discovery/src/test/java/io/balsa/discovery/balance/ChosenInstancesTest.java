@@ -268,4 +268,35 @@ class ChosenInstancesTest {
         service.list(in("b", "b1"), in("c", "c1"));
         assertThat(service.choices(100)).isEqualTo(Map.of("b1", 50, "c1", 50));
     }
+
+    @Test
+    void withHealthyOnlyNeitherAMajorityNorEjectionsBringUnhealthyInstancesBack() {
+        Service service = new Service(CONFIG, InstanceFilter.any().withHealthyOnly(true), 1).list(withUnhealthy(5, 3));
+        assertThat(service.choices(100)).isEqualTo(Map.of("i3", 50, "i4", 50));
+
+        service.fail("i3", CONFIG.ejection().failures());
+        service.fail("i4", CONFIG.ejection().failures());
+        assertThat(service.choices(100)).containsOnlyKeys("i4");
+
+        service.list(withUnhealthy(5, 5));
+        assertThatThrownBy(service::choose)
+                .isInstanceOf(NoInstanceException.class)
+                .hasMessageContaining("no healthy instance");
+    }
+
+    @Test
+    void onlyInstancesThatMatchTheFilterCount() {
+        ServiceInstance match = Service.instance("match").withVersion("2").withTags(List.of("a", "b", "c"));
+        ServiceInstance old = Service.instance("old").withVersion("1").withTags(List.of("a", "b"));
+        ServiceInstance oneTag = Service.instance("oneTag").withVersion("2").withTags(List.of("a"));
+        Service service =
+                new Service(CONFIG, InstanceFilter.any().withVersion("2").withTags(List.of("b", "a")), 1);
+
+        assertThat(service.list(match, old, oneTag).choices(10)).containsOnlyKeys("match");
+        assertThat(service.choose(CallRequest.any().avoiding(match)).id()).isEqualTo("match");
+        assertThat(service.list(unhealthy(match), old, oneTag).choices(10)).containsOnlyKeys("match");
+        assertThatThrownBy(service.list(old, oneTag)::choose)
+                .hasMessage(
+                        "service 'orders' has no instance of version '2' with the tags [a, b]; start one, or change the filter");
+    }
 }

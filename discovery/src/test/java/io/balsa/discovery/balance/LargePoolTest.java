@@ -101,4 +101,22 @@ class LargePoolTest {
                     .isEqualTo(listed.choose(request).id());
         }
     }
+
+    @Test
+    void aFilterAppliesToEachChangeAtOnce() {
+        Service service = new Service(
+                        LoadBalancerConfig.defaults().withSlowStart(Duration.ZERO),
+                        InstanceFilter.any().withVersion("2"),
+                        1)
+                .list(Service.equal(400).stream()
+                        .map(instance -> instance.withVersion("2"))
+                        .toList());
+
+        change(service, Kind.UPDATED, Service.instance("i0").withVersion("3"));
+        change(service, Kind.ADDED, Service.instance("old"));
+        change(service, Kind.ADDED, Service.instance("upgraded"));
+        change(service, Kind.UPDATED, Service.instance("upgraded").withVersion("2"));
+
+        assertThat(service.choices(20_000)).containsKey("upgraded").doesNotContainKeys("i0", "old");
+    }
 }

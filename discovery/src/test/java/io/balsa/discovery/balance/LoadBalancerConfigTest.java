@@ -61,4 +61,12 @@ class LoadBalancerConfigTest {
                 .containsExactly(100L, 200L, 400L, 500L, 500L);
         assertThat(config.delayNanos(1, 1)).isEqualTo(50_000_000);
     }
+
+    @Test
+    void aFilterIsReadFromItsSection() {
+        assertThat(InstanceFilter.parse(Map.of("healthy_only", "true", "tags", "eu, canary", "version", "2")))
+                .hasToString("healthy instance of version '2' with the tags [canary, eu]");
+        assertThatThrownBy(() -> InstanceFilter.parse(Map.of("healthy_only", "yes")))
+                .hasMessage("healthy_only: 'yes' is neither true nor false");
+    }
 }

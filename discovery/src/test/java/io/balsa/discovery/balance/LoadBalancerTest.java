@@ -87,8 +87,8 @@ class LoadBalancerTest {
     void theLastKnownInstancesGetCallsWhileTheRegistryRefusesTheWatch() {
         discovery.register(Service.instance("i0"));
         ManualTimer timer = new ManualTimer();
-        try (LoadBalancer balancer =
-                LoadBalancer.watching(discovery, Service.NAME, LoadBalancerConfig.defaults(), timer, () -> 0)) {
+        try (LoadBalancer balancer = LoadBalancer.watching(
+                discovery, Service.NAME, LoadBalancerConfig.defaults(), InstanceFilter.any(), timer, () -> 0)) {
             assertThat(choose(balancer)).isEqualTo("i0");
 
             registry.refuseWatches(new NotAppliedException("the token of this client is no longer valid"));

@@ -21,7 +21,11 @@ final class Service {
     }
 
     Service(LoadBalancerConfig config, long seed) {
-        pool = new Pool(NAME, config, timer, new SplittableRandom(seed)::nextLong);
+        this(config, InstanceFilter.any(), seed);
+    }
+
+    Service(LoadBalancerConfig config, InstanceFilter filter, long seed) {
+        pool = new Pool(NAME, config, filter, timer, new SplittableRandom(seed)::nextLong);
     }
 
     static ServiceInstance instance(String id) {

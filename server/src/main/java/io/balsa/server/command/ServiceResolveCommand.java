@@ -2,6 +2,7 @@ package io.balsa.server.command;
 
 import io.balsa.discovery.balance.Call;
 import io.balsa.discovery.balance.CallRequest;
+import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.discovery.balance.LoadBalancer;
 import io.balsa.discovery.balance.LoadBalancerConfig;
 import io.balsa.discovery.balance.LoadBalancingStrategy;
@@ -11,6 +12,7 @@ import io.balsa.server.ExitCode;
 import io.balsa.server.json.ServiceJson;
 import io.balsa.statemachine.session.RegisteredService;
 import io.balsa.statemachine.session.ServiceInstance;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -65,6 +67,19 @@ final class ServiceResolveCommand extends ClusterCommand {
             description = "Prefer instances whose metadata has this zone.")
     private String zone;
 
+    @Option(names = "--healthy-only", description = "Never pick an unhealthy instance.")
+    private boolean healthyOnly;
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "Pick only instances with this tag. Repeatable.")
+    private List<String> tags = new ArrayList<>();
+
+    @Option(
+            names = "--version",
+            paramLabel = "VERSION",
+            defaultValue = "",
+            description = "Pick only instances of this version.")
+    private String version;
+
     @Override
     public Integer call() {
         if (strategy == LoadBalancingStrategy.CONSISTENT_HASH && key == null) {
@@ -90,8 +105,10 @@ final class ServiceResolveCommand extends ClusterCommand {
     private ServiceInstance choose(List<ServiceInstance> instances) {
         LoadBalancerConfig config =
                 LoadBalancerConfig.defaults().withStrategy(strategy).withZone(zone);
+        InstanceFilter filter =
+                InstanceFilter.any().withHealthyOnly(healthyOnly).withTags(tags).withVersion(version);
         CallRequest request = key == null ? CallRequest.any() : CallRequest.withKey(key);
-        try (LoadBalancer balancer = LoadBalancer.among(name, instances, config);
+        try (LoadBalancer balancer = LoadBalancer.among(name, instances, config, filter);
                 Call call = balancer.choose(request)) {
             return call.instance();
         } catch (NoInstanceException e) {

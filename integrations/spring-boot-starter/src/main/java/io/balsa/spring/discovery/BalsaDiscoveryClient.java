@@ -1,22 +1,27 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.discovery.ServiceDiscovery;
+import io.balsa.discovery.balance.InstanceFilter;
 import java.util.List;
+import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds instances in the local copies of a {@link ServiceDiscovery}, except unhealthy ones and those with the weight 0. Only the first call
- * for a service waits for the registry, and throws a {@link io.balsa.raft.client.RequestException} if it does not respond. Thread-safe.
+ * Finds instances in the local copies of a {@link ServiceDiscovery}, except unhealthy ones, those with the weight 0, and those that
+ * {@code balsa.discovery.filters} excludes. Only the first call for a service waits for the registry, and throws a
+ * {@link io.balsa.raft.client.RequestException} if it does not respond. Thread-safe.
  */
 public final class BalsaDiscoveryClient implements DiscoveryClient {
     private final ServiceDiscovery discovery;
     private final int order;
+    private final Map<String, InstanceFilter> filters;
     private final UnlistedServices unlisted = new UnlistedServices();
 
-    BalsaDiscoveryClient(ServiceDiscovery discovery, int order) {
+    BalsaDiscoveryClient(ServiceDiscovery discovery, int order, Map<String, InstanceFilter> filters) {
         this.discovery = discovery;
         this.order = order;
+        this.filters = filters;
     }
 
     @Override
@@ -26,7 +31,8 @@ public final class BalsaDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return FoundInstance.callable(discovery.discover(serviceId));
+        return FoundInstance.callable(
+                discovery.discover(serviceId), filters.getOrDefault(serviceId, InstanceFilter.any()));
     }
 
     /** Empty, with one warning, for a user who may not read all services. */

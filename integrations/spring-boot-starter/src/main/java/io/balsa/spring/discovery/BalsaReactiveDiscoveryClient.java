@@ -1,6 +1,8 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.discovery.ServiceDiscovery;
+import io.balsa.discovery.balance.InstanceFilter;
+import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
@@ -10,11 +12,13 @@ import reactor.core.publisher.Mono;
 public final class BalsaReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceDiscovery discovery;
     private final int order;
+    private final Map<String, InstanceFilter> filters;
     private final UnlistedServices unlisted = new UnlistedServices();
 
-    BalsaReactiveDiscoveryClient(ServiceDiscovery discovery, int order) {
+    BalsaReactiveDiscoveryClient(ServiceDiscovery discovery, int order, Map<String, InstanceFilter> filters) {
         this.discovery = discovery;
         this.order = order;
+        this.filters = filters;
     }
 
     @Override
@@ -24,7 +28,9 @@ public final class BalsaReactiveDiscoveryClient implements ReactiveDiscoveryClie
 
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return Mono.fromFuture(() -> discovery.discoverAsync(serviceId)).flatMapIterable(FoundInstance::callable);
+        return Mono.fromFuture(() -> discovery.discoverAsync(serviceId))
+                .flatMapIterable(
+                        list -> FoundInstance.callable(list, filters.getOrDefault(serviceId, InstanceFilter.any())));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.balsa.discovery.InstanceList;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceUpdate;
 import io.balsa.discovery.UpdateListener;
+import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.logging.Log;
 import java.time.Duration;
@@ -54,6 +55,7 @@ public final class BalsaServiceInstanceListSupplier implements ServiceInstanceLi
     private record Converted(List<?> from, List<ServiceInstance> instances) {}
 
     private final String service;
+    private final InstanceFilter filter;
     private final Duration cacheTtl;
     private final Duration timeout;
     private final Flux<List<ServiceInstance>> instances;
@@ -63,6 +65,7 @@ public final class BalsaServiceInstanceListSupplier implements ServiceInstanceLi
     /** @param context the load balancer's context for one service, which Spring passes to the bean methods of its configuration */
     public BalsaServiceInstanceListSupplier(ApplicationContext context) {
         service = LoadBalancerClientFactory.getName(context.getEnvironment());
+        filter = FilterProperties.read(context.getEnvironment()).getOrDefault(service, InstanceFilter.any());
         Binder properties = Binder.get(context.getEnvironment());
         cacheTtl = properties
                         .bind("spring.cloud.loadbalancer.cache.enabled", Boolean.class)
@@ -168,7 +171,7 @@ public final class BalsaServiceInstanceListSupplier implements ServiceInstanceLi
     private List<ServiceInstance> convert(InstanceList list) {
         Converted last = converted;
         if (last.from() != list.instances()) {
-            last = new Converted(list.instances(), FoundInstance.callable(list));
+            last = new Converted(list.instances(), FoundInstance.callable(list, filter));
             converted = last;
         }
         return last.instances();

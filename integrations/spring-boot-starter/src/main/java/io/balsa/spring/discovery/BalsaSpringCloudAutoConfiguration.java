@@ -37,8 +37,9 @@ public class BalsaSpringCloudAutoConfiguration {
 
     @Bean
     @ConditionalOnProperty(name = "spring.cloud.discovery.blocking.enabled", matchIfMissing = true)
-    BalsaDiscoveryClient balsaDiscoveryClient(ServiceDiscovery discovery, BalsaDiscoveryProperties properties) {
-        return new BalsaDiscoveryClient(discovery, properties.order());
+    BalsaDiscoveryClient balsaDiscoveryClient(
+            ServiceDiscovery discovery, BalsaDiscoveryProperties properties, Environment environment) {
+        return new BalsaDiscoveryClient(discovery, properties.order(), FilterProperties.read(environment));
     }
 
     @Bean
@@ -81,8 +82,8 @@ public class BalsaSpringCloudAutoConfiguration {
     static class Reactive {
         @Bean
         BalsaReactiveDiscoveryClient balsaReactiveDiscoveryClient(
-                ServiceDiscovery discovery, BalsaDiscoveryProperties properties) {
-            return new BalsaReactiveDiscoveryClient(discovery, properties.order());
+                ServiceDiscovery discovery, BalsaDiscoveryProperties properties, Environment environment) {
+            return new BalsaReactiveDiscoveryClient(discovery, properties.order(), FilterProperties.read(environment));
         }
     }
 

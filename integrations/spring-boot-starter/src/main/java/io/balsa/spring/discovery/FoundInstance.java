@@ -1,6 +1,7 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.discovery.InstanceList;
+import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
 import java.net.URI;
@@ -13,9 +14,10 @@ record FoundInstance(ServiceInstance instance) implements org.springframework.cl
     static final String SECURE = "secure";
 
     /** The instances that may get calls. Spring would treat the weight 0 as 1. */
-    static List<org.springframework.cloud.client.ServiceInstance> callable(InstanceList list) {
+    static List<org.springframework.cloud.client.ServiceInstance> callable(InstanceList list, InstanceFilter filter) {
         return list.instances().stream()
                 .filter(instance -> instance.status() != ServiceStatus.UNHEALTHY && instance.weight() > 0)
+                .filter(filter::matches)
                 .<org.springframework.cloud.client.ServiceInstance>map(FoundInstance::new)
                 .toList();
     }

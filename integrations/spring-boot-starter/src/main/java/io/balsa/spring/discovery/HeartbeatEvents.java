@@ -1,6 +1,7 @@
 package io.balsa.spring.discovery;
 
 import io.balsa.discovery.ServiceDiscovery;
+import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.logging.Log;
 import java.util.Set;
@@ -72,7 +73,8 @@ final class HeartbeatEvents implements SmartInitializingSingleton, DisposableBea
     private void poll() {
         try {
             Set<ServiceInstance> instances = discovery.serviceNames().stream()
-                    .flatMap(service -> FoundInstance.callable(discovery.discover(service)).stream())
+                    .flatMap(service ->
+                            FoundInstance.callable(discovery.discover(service), InstanceFilter.any()).stream())
                     .collect(Collectors.toUnmodifiableSet());
             if (!instances.equals(published)) {
                 // Listeners compare the value with the last one.

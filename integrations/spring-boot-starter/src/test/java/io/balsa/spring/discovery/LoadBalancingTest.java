@@ -145,6 +145,40 @@ class LoadBalancingTest {
                 });
     }
 
+    @Test
+    void aFilterAppliesToItsServiceInTheBalancerAndBothClients() {
+        register(
+                instance("old").withVersion("1").withTags(List.of("eu", "canary")),
+                instance("new").withVersion("2").withTags(List.of("eu")));
+        Stream.of("x", "y", "z")
+                .forEach(id -> register(instance(id).withVersion("2").withStatus(ServiceStatus.UNHEALTHY)));
+        Map.of(
+                        service + ".version=2",
+                        List.of("new"),
+                        service + ".tags=eu,canary",
+                        List.of("old"),
+                        "other.version=2",
+                        List.of("old", "new"))
+                .forEach((filter, ids) -> application
+                        .withPropertyValues("balsa.discovery.filters." + filter)
+                        .run(context -> {
+                            assertThat(choose(context, 5)).hasSameElementsAs(ids);
+                            assertThat(context.getBean(DiscoveryClient.class).getInstances(service))
+                                    .hasSameSizeAs(ids)
+                                    .isEqualTo(context.getBean(BalsaReactiveDiscoveryClient.class)
+                                            .getInstances(service)
+                                            .collectList()
+                                            .block());
+                        }));
+    }
+
+    @Test
+    void aFilterWithAMisspelledKeyFailsStartup() {
+        application
+                .withPropertyValues("balsa.discovery.filters.orders.tag=eu")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("filters.orders.tag"));
+    }
+
     private static ServiceDiscovery discovery(InvocationHandler calls) {
         return (ServiceDiscovery) Proxy.newProxyInstance(
                 ServiceDiscovery.class.getClassLoader(), new Class<?>[] {ServiceDiscovery.class}, calls);
@@ -164,17 +198,18 @@ class LoadBalancingTest {
     void whoMayNotListAllServicesSeesNone() {
         for (RuntimeException failure :
                 List.of(new AccessDeniedException("denied"), new UnsupportedOperationException("no list"))) {
-            assertThat(new BalsaDiscoveryClient(failingWith(failure), 1).getServices())
+            assertThat(new BalsaDiscoveryClient(failingWith(failure), 1, Map.of()).getServices())
                     .isEmpty();
-            assertThat(new BalsaReactiveDiscoveryClient(failingWith(failure), 1)
+            assertThat(new BalsaReactiveDiscoveryClient(failingWith(failure), 1, Map.of())
                             .getServices()
                             .collectList()
                             .block())
                     .isEmpty();
         }
         ServiceDiscovery down = failingWith(new NotAppliedException("down"));
-        assertThatThrownBy(new BalsaDiscoveryClient(down, 1)::getServices).hasMessage("down");
-        assertThatThrownBy(new BalsaReactiveDiscoveryClient(down, 1).getServices()::blockLast)
+        assertThatThrownBy(new BalsaDiscoveryClient(down, 1, Map.of())::getServices)
+                .hasMessage("down");
+        assertThatThrownBy(new BalsaReactiveDiscoveryClient(down, 1, Map.of()).getServices()::blockLast)
                 .hasMessage("down");
     }
 
@@ -197,7 +232,7 @@ class LoadBalancingTest {
                 assertThatThrownBy(() -> discovery.discover("payroll"))
                         .isInstanceOf(AccessDeniedException.class)
                         .hasMessageContaining("payroll");
-                DiscoveryClient client = new BalsaDiscoveryClient(discovery, 1);
+                DiscoveryClient client = new BalsaDiscoveryClient(discovery, 1, Map.of());
                 assertThat(client.getServices()).isEmpty();
                 assertThat(client.getInstances(service)).hasSize(1);
             }

@@ -1,5 +1,6 @@
 package io.balsa.server.http.api;
 
+import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
@@ -18,6 +19,7 @@ import io.balsa.statemachine.StateLimit;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.LockInfo;
 import io.balsa.statemachine.session.RegisteredService;
+import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServicePage;
 import io.balsa.statemachine.session.Services;
 import io.balsa.statemachine.session.StateClient;
@@ -66,8 +68,8 @@ public final class HttpApi {
             list("/v1/lock", Inputs.of("name"), (node, client, request) -> lock(client, request.parameter("name"))),
             list(
                     "/v1/services",
-                    Inputs.NONE.optional("name"),
-                    (node, client, request) -> services(client, request.parameter("name", Services.ALL))),
+                    Inputs.NONE.optional("name", "tag", "version", "healthyOnly"),
+                    (node, client, request) -> services(client, request)),
             PrometheusPage.ROUTE,
             page("/v1/leaders", Inputs.NONE, (node, client, request) -> LeadersPage.of(node)));
 
@@ -139,19 +141,26 @@ public final class HttpApi {
     }
 
     /** From the state of this node, so that it also answers without a leader. */
-    private static Map<String, Object> services(StateClient client, String name) {
-        ServicePage page = client.servicePageAsync(name, Optional.empty(), MOST, ReadConsistency.LOCAL)
-                .join();
-        List<RegisteredService> services = new ArrayList<>(page.services());
-        while (page.more() && services.size() < MOST) {
-            page = client.servicePageAsync(
-                            name, Optional.of(page.last()), MOST - services.size(), ReadConsistency.LOCAL)
+    private static Map<String, Object> services(StateClient client, ApiRequest request) {
+        String name = request.parameter("name", Services.ALL);
+        String tag = request.parameter("tag", "");
+        InstanceFilter filter = InstanceFilter.any()
+                .withTags(tag.isEmpty() ? List.of() : List.of(tag))
+                .withVersion(request.parameter("version", ""))
+                .withHealthyOnly(request.isTrue("healthyOnly"));
+        List<RegisteredService> services = new ArrayList<>();
+        Optional<ServiceInstance> last = Optional.empty();
+        do {
+            ServicePage page = client.servicePageAsync(name, last, MOST + 1, ReadConsistency.LOCAL)
                     .join();
-            services.addAll(page.services());
-        }
+            page.services().stream()
+                    .filter(service -> filter.matches(service.instance().withStatus(service.status())))
+                    .forEach(services::add);
+            last = page.more() ? Optional.of(page.last()) : Optional.empty();
+        } while (last.isPresent() && services.size() <= MOST);
         return new JsonObject()
-                .with("services", services.stream().map(ServiceJson::of).toList())
-                .with("more", page.more());
+                .with("services", first(services).stream().map(ServiceJson::of).toList())
+                .with("more", services.size() > MOST);
     }
 
     private static <T> List<T> first(List<T> all) {

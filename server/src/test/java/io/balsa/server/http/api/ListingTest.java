@@ -219,4 +219,15 @@ class ListingTest {
             throw new UnsupportedOperationException();
         }
     }
+
+    @Test
+    void aFilterFindsAnInstanceBeyondTheFirstPage() {
+        for (int i = 100; i <= 210; i++) {
+            client.registerServiceAsync(
+                            ServiceInstance.of("filtered", "i" + i, "h", 1).withVersion("v" + i), Duration.ofHours(1))
+                    .join();
+        }
+        assertThat((List<?>) http.get("/v1/services?name=filtered&version=v210").get("services"))
+                .hasSize(1);
+    }
 }

@@ -1,34 +1,26 @@
 package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.hibernate.engine.spi.SessionImplementor;
 
-/** The latest statements that one thread has run with {@code executeUpdate}, in any session. They change rows behind its entities. Thread-safe. */
+/** The latest updates that one thread has run outside of a flush, in any session. They change rows behind its entities. Thread-safe. */
 final class BulkUpdates {
-    private static final int MAX_STATEMENTS = 64;
+    private static final int MAX_STATEMENTS = 256;
     private static final int MAX_LENGTH = 4096;
     private static final WeakIdentityMap<Thread, BulkUpdates> ALL = new WeakIdentityMap<>();
     private static final AtomicLong CLOCK = new AtomicLong();
 
-    private final Map<Key, Run> runs = new LinkedHashMap<>();
-
-    /** A run under a lock may not count as the caller's, so it must not replace one that does. */
-    private record Key(String sql, boolean isLocked) {}
+    private final Deque<Run> runs = new ArrayDeque<>();
 
     /**
-     * The last run of a statement.
-     *
-     * @param earlierCommit the time of the last committed run before it, or 0
+     * @param transaction from {@link RowWriters}, or null
      * @param lock under which it ran, or null
      */
-    record Run(String sql, long time, TransactionOutcome outcome, long earlierCommit, LockLease lock) {
-        long lastCommit() {
-            return outcome.isCommitted ? time : earlierCommit;
-        }
-    }
+    record Run(String sql, long time, TransactionOutcome outcome, String transaction, LockLease lock) {}
 
     static BulkUpdates ofThread() {
         return ALL.getOrCreate(Thread.currentThread(), BulkUpdates::new);
@@ -39,29 +31,36 @@ final class BulkUpdates {
         return CLOCK.get();
     }
 
-    synchronized void add(String statement) {
-        String sql = statement.substring(0, Math.min(statement.length(), MAX_LENGTH));
+    /** Only on its own thread. */
+    void add(String statement, SessionImplementor session) {
+        TransactionOutcome outcome = TransactionOutcome.current();
+        Run last = runs.peekLast();
         Held lock = CurrentLock.innermostLock();
-        Key key = new Key(sql, lock != null);
-        Run last = runs.remove(key);
-        runs.put(
-                key,
-                new Run(
-                        sql,
-                        CLOCK.incrementAndGet(),
-                        TransactionOutcome.current(),
-                        last == null ? 0 : last.lastCommit(),
-                        lock == null ? null : lock.lease()));
-        if (runs.size() > MAX_STATEMENTS) {
-            runs.remove(runs.keySet().iterator().next());
+        add(new Run(
+                statement.substring(0, Math.min(statement.length(), MAX_LENGTH)),
+                CLOCK.incrementAndGet(),
+                outcome,
+                last != null && last.outcome == outcome && !outcome.isCommitted
+                        ? last.transaction
+                        : RowWriters.currentTransaction(session),
+                lock == null ? null : lock.lease()));
+    }
+
+    private synchronized void add(Run run) {
+        if (runs.size() == MAX_STATEMENTS) {
+            // A job's frequent updates of its progress must not displace its claim.
+            List<Run> same =
+                    runs.stream().filter(each -> each.sql.equals(run.sql)).toList();
+            runs.remove(same.size() >= MAX_STATEMENTS / 2 ? same.get(0) : runs.element());
         }
+        runs.add(run);
     }
 
     /** Those that are committed, or belong to the current transaction. */
     synchronized List<Run> since(long time) {
-        return runs.values().stream()
+        return runs.stream()
                 .filter(run ->
-                        run.lastCommit() > time || (run.time > time && run.outcome == TransactionOutcome.current()))
+                        run.time > time && (run.outcome.isCommitted || run.outcome == TransactionOutcome.current()))
                 .toList();
     }
 }

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,15 +19,18 @@ import org.hibernate.persister.entity.EntityPersister;
  * Decides whether another writer has changed a loaded collection. Its elements are counted by {@link AttributeValues#countElements}.
  *
  * @param statements of the session that has loaded it
+ * @param isHiddenByCaller whether the caller's bulk update has softly deleted a managed element
  */
 record CollectionChange(
         PersistentCollection<?> loaded,
         CollectionPersister mapping,
         SessionImplementor session,
         SessionStatements statements,
-        OwnUpdates own) {
+        Predicate<Object> isHiddenByCaller) {
     enum Finding {
         NONE,
+        /** It lacks elements, which the caller's query may have omitted. Its write leaves those alone. */
+        PARTIAL,
         /** Loading it again may give other elements than the caller's query would, so only its write is checked. */
         CHECK,
         RELOAD
@@ -39,6 +41,7 @@ record CollectionChange(
             Object ownerId,
             Map<List<?>, Integer> before,
             Map<List<?>, Integer> ours,
+            boolean isReplaced,
             Object stored,
             Predicate<String[]> areVisible) {
         Map<List<?>, Integer> theirs = new AttributeValues(session).countElements(mapping, stored);
@@ -52,31 +55,23 @@ record CollectionChange(
         if (isFiltered && !isPartial) {
             theirs = read(ownerId, filters.get(0));
         }
-        if (!differs(before, ours, theirs, isPartial)) {
+        if (isPartial) {
+            // Hibernate writes these by deleting or renumbering all rows, including those that were not loaded.
+            boolean mayErase = !mapping.isInverse()
+                    && (isReplaced || ours.isEmpty() || mapping.hasIndex() || loaded.needsRecreate(mapping));
+            return mayErase || differs(before, ours, theirs, true) ? Finding.CHECK : Finding.PARTIAL;
+        }
+        if (!differs(before, ours, theirs, false)) {
             return Finding.NONE;
         }
         // Without a statement, it came from a cache, or the session is not recorded.
-        boolean isRecorded = statements.isComplete()
-                && (!filters.isEmpty()
-                        || statements.any(sql ->
-                                sql.inserts(mapping.getOwnerEntityPersister().getPropertySpaces()[0])));
+        boolean isRecorded =
+                statements.isComplete() && (!filters.isEmpty() || DetachedEntities.wasInserted(loaded.getOwner()));
         return isRecorded
-                        && !isPartial
                         && (isFiltered ? filters.contains(current) : !isAffectedBy(current))
                         && areVisible.test(tables().toArray(String[]::new))
                 ? Finding.RELOAD
                 : Finding.CHECK;
-    }
-
-    /** For a detached collection, and that of its managed copy. */
-    boolean isStale(Map<List<?>, Integer> before, Map<List<?>, Integer> theirs) {
-        if (before.equals(theirs)) {
-            return false;
-        }
-        var current = SessionStatements.filtersOf(session);
-        return statements.filtersOf(mapping).stream()
-                        .allMatch(each -> each.equals(current) || !(isAffectedBy(each) || isAffectedBy(current)))
-                && differs(before, before, theirs, isNarrowed(theirs.keySet()));
     }
 
     private boolean differs(
@@ -90,25 +85,15 @@ record CollectionChange(
                 .anyMatch(element -> theirs.containsKey(element) ? !isOwnAddition(element) : !isOwnRemoval(element));
     }
 
-    /** By a bulk update, or by persisting a child without adding it to the inverse side. */
+    /** By persisting a child without adding it to the inverse side. */
     private boolean isOwnAddition(List<?> element) {
-        String key = SessionStatements.keyColumns(mapping).get(0);
-        return own.any(onTable(SqlText::inserts))
-                || own.any(onTable(SqlText::updates)
-                        .and(sql -> elementType() == null
-                                || sql.assignedTo(key).findAny().isPresent()))
-                || (mapping.isInverse()
-                        && managed(element) != null
-                        && statements.any(onTable(SqlText::inserts))
-                        && !DetachedEntities.wasLoaded(managed(element)));
+        return mapping.isInverse() && mapping.isOneToMany() && DetachedEntities.wasInserted(managed(element));
     }
 
     private boolean isOwnRemoval(List<?> element) {
-        return own.any(onTable(SqlText::deletes).or(onTable(SqlText::updates)))
-                || (mapping.isInverse()
-                        && managed(element) == null
-                        && statements.any(onTable(SqlText::deletes).or(onTable(SqlText::updates)))
-                        && DetachedEntities.mayBeRemoved(AttributeValues.elementOf(element)));
+        return elementType() != null
+                && (DetachedEntities.wasDeleted(AttributeValues.elementOf(element))
+                        || (managed(element) != null && isHiddenByCaller.test(managed(element))));
     }
 
     private Object managed(List<?> element) {
@@ -116,10 +101,6 @@ record CollectionChange(
         return id == null
                 ? null
                 : session.getPersistenceContextInternal().getEntity(session.generateEntityKey(id, elementType()));
-    }
-
-    private Predicate<SqlText> onTable(BiPredicate<SqlText, String> test) {
-        return sql -> tables().anyMatch(table -> test.test(sql, table));
     }
 
     private Stream<String> tables() {

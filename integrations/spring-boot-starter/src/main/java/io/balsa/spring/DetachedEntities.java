@@ -2,10 +2,10 @@ package io.balsa.spring;
 
 import io.balsa.raft.logging.Log;
 import jakarta.persistence.EntityManagerFactory;
-import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -29,13 +29,11 @@ import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails a transaction that merges a stale entity under a lock: one that is detached, or belongs to another thread, and has no version. By itself,
  * a stale value looks like the caller's edit. So this listener remembers the row from which an entity was read, for as long as the entity lives.
- * Code without a lock pays for that too, so in a large persistence context it is limited to {@link LockedEntityTypes}, and in a huge one it stops.
+ * Code without a lock pays for that too, so {@link RowState} and {@link WeakIdentityMap} are built to be cheap.
  */
 final class DetachedEntities
         implements PostLoadEventListener,
@@ -44,46 +42,48 @@ final class DetachedEntities
                 PostDeleteEventListener,
                 MergeEventListener {
     private static final Log LOG = Log.of(DetachedEntities.class);
-    private static final int MAX_CONTEXT = 100;
-    private static final long MAX_CONTEXT_FOR_LOCKED_TYPES =
-            Runtime.getRuntime().maxMemory() / (16 * 1024);
-    private static final WeakIdentityMap<Object, Origin> ORIGINS = new WeakIdentityMap<>();
-    /** Its return type differs between the versions of Hibernate. */
-    private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
+    private static final WeakIdentityMap<Object, Remembered> ORIGINS = new WeakIdentityMap<>();
+    /** True for an entity that the application has inserted, and false for one that it has deleted. */
+    private static final WeakIdentityMap<Object, Boolean> HAS_ROW = new WeakIdentityMap<>();
 
-    private final LockedEntityTypes lockedTypes;
-    /** The types of which an entity was not remembered, and whether a merge has warned of that. */
-    private final Map<Class<?>, Boolean> skipped = new ConcurrentHashMap<>();
+    private final WeakIdentityMap<Thread, Map<EntityPersister, Load>> lastLoads = new WeakIdentityMap<>();
 
-    private DetachedEntities(LockedEntityTypes lockedTypes) {
-        this.lockedTypes = lockedTypes;
+    private sealed interface Remembered {
+        EntityPersister persister();
     }
 
+    /** Stands in for the origins of many entities, most of which are never needed. The numbers of each are its row and the hash of its id. */
+    private record Load(EntityPersister persister, BulkUpdates reader, long time) implements Remembered {}
+
     /** What an entity knows of its committed row. It passes between threads with the entity. */
-    private static final class Origin {
+    private static final class Origin implements Remembered {
         final EntityPersister persister;
         /** Not the id, which may refer to entities. */
         final int idHash;
 
-        final SessionStatements statements;
+        final BulkUpdates reader;
 
         /** The lock under which it is known to be current, or null. */
-        Held readUnder = CurrentLock.innermostLock();
+        Held readUnder;
 
-        long readTime = BulkUpdates.now();
+        long readTime;
         RowState read;
         Write write;
         /** Its last merge, unless an earlier one has committed. The snapshots of its collections are outdated by that. */
         TransactionOutcome merge;
 
-        boolean isInserted;
-        boolean isDeleted;
+        Origin(Load load, int idHash, RowState read, Held readUnder) {
+            this.persister = load.persister;
+            this.reader = load.reader;
+            this.readTime = load.time;
+            this.idHash = idHash;
+            this.read = read;
+            this.readUnder = readUnder;
+        }
 
-        Origin(EntityPersister persister, Object id, Object[] attributes, SessionImplementor session) {
-            this.statements = SessionStatements.of(session);
-            this.persister = persister;
-            this.idHash = persister.getIdentifierType().getHashCode(id, persister.getFactory());
-            this.read = new RowState(persister, attributes);
+        @Override
+        public EntityPersister persister() {
+            return persister;
         }
 
         OwnUpdates ownUpdates(String lock) {
@@ -92,9 +92,10 @@ final class DetachedEntities
                     write != null && write.outcome.isCommitted && EntityRefresh.updatesAllColumns(persister)
                             ? Math.max(readTime, write.row.time())
                             : readTime,
-                    statements,
+                    reader,
                     readUnder,
-                    lock);
+                    lock,
+                    write == null ? null : write.outcome);
         }
 
         boolean isMerged() {
@@ -138,9 +139,8 @@ final class DetachedEntities
         @Override
         public void onMerge(MergeEvent event) {
             Origin original = originOf(event.getOriginal());
-            Origin copy =
-                    original == null ? null : originOfManaged(Hibernate.unproxy(event.getResult()), event.getSession());
-            if (copy != null && original != copy) {
+            Origin copy = originOf(event.getResult());
+            if (copy != null && original != null && original != copy) {
                 original.merge = original.isMerged() ? original.merge : TransactionOutcome.current();
                 original.onCommit(copy.pending());
             }
@@ -152,12 +152,12 @@ final class DetachedEntities
         }
     }
 
-    static void install(EntityManagerFactory factory, LockedEntityTypes lockedTypes) {
+    static void install(EntityManagerFactory factory) {
         // A closed factory may reach entities through its application's beans, which would then outlive each restart.
-        ORIGINS.removeIf(origin -> origin.persister.getFactory().isClosed());
+        ORIGINS.removeIf(origin -> origin.persister().getFactory().isClosed());
         EventListenerRegistry registry =
                 factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
-        DetachedEntities listener = new DetachedEntities(lockedTypes);
+        DetachedEntities listener = new DetachedEntities();
         try {
             registry.prependListeners(EventType.POST_LOAD, listener);
         } catch (EventListenerRegistrationException installedByAnotherContext) {
@@ -170,40 +170,8 @@ final class DetachedEntities
         registry.appendListeners(EventType.MERGE, new AfterMerge());
     }
 
-    private boolean isWorthRemembering(Object entity, SessionImplementor session) {
-        // Hibernate adds all results of a query before it reports the first.
-        int size = session.getPersistenceContextInternal().getNumberOfManagedEntities();
-        if (size <= MAX_CONTEXT || (size <= MAX_CONTEXT_FOR_LOCKED_TYPES && lockedTypes.contains(entity.getClass()))) {
-            return true;
-        }
-        skipped.putIfAbsent(entity.getClass(), false);
-        return false;
-    }
-
-    private void warnIfSkipped(Class<?> type, SessionImplementor session) {
-        EntityPersister persister = session.getFactory().getMappingMetamodel().findEntityDescriptor(type);
-        if (persister != null && !persister.isVersioned() && skipped.replace(type, false, true)) {
-            LOG.warn(
-                    "a detached {} is saved unchecked under a @BalsaLock, probably since it was read with over {} other entities, so it may"
-                            + " overwrite a newer row; read it under the lock, or give it a @Version",
-                    persister.getEntityName(),
-                    MAX_CONTEXT);
-        }
-    }
-
-    /** Notes the row that an entity has just read or inserted. Null for an entity that needs no check. */
-    private static Origin remember(
-            Object entity, EntityPersister persister, Object id, Object[] attributes, SessionImplementor session) {
-        if (persister.isVersioned()
-                || !persister.isMutable()
-                || entity instanceof Map
-                || id == null
-                || attributes == null) {
-            return null;
-        }
-        Origin origin = new Origin(persister, id, attributes, session);
-        ORIGINS.put(entity, origin);
-        return origin;
+    private static boolean needsOrigin(Object entity, EntityPersister persister) {
+        return !persister.isVersioned() && persister.isMutable() && !(entity instanceof Map);
     }
 
     /**
@@ -225,83 +193,92 @@ final class DetachedEntities
     /** For a managed entity. If its read was not noted, all since its session began. */
     static OwnUpdates ownUpdates(Object entity, SessionStatements session, String lock) {
         Origin origin = originOf(entity);
-        return origin == null ? OwnUpdates.since(session.start(), session, null, lock) : origin.ownUpdates(lock);
+        return origin == null
+                ? OwnUpdates.since(session.start(), BulkUpdates.ofThread(), null, lock, null)
+                : origin.ownUpdates(lock);
     }
 
-    static boolean wasLoaded(Object entity) {
-        Origin origin = originOf(entity);
-        return origin != null && !origin.isInserted;
+    static boolean wasInserted(Object entity) {
+        return Boolean.TRUE.equals(HAS_ROW.get(entity));
     }
 
-    static boolean mayBeRemoved(Object entity) {
-        Origin origin = originOf(entity);
-        return origin == null || origin.isDeleted;
+    static boolean wasDeleted(Object entity) {
+        return Hibernate.isInitialized(entity) && Boolean.FALSE.equals(HAS_ROW.get(Hibernate.unproxy(entity)));
     }
 
-    private static Origin originOfManaged(Object entity, SessionImplementor session) {
+    static boolean wasWritten(Object entity) {
         Origin origin = originOf(entity);
-        if (origin != null || entity == null) {
-            return origin;
-        }
-        EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
-        return entry == null
-                ? null
-                : remember(entity, entry.getPersister(), entry.getId(), entry.getLoadedState(), session);
+        return origin != null && origin.write != null;
     }
 
     private static Origin originOf(Object entity) {
-        return entity != null && Hibernate.isInitialized(entity) ? ORIGINS.get(Hibernate.unproxy(entity)) : null;
+        Object instance = Hibernate.isInitialized(entity) ? Hibernate.unproxy(entity) : null;
+        Remembered known = ORIGINS.get(instance);
+        if (known instanceof Load load) {
+            long[] numbers = ORIGINS.numbersOf(instance);
+            known = new Origin(load, (int) numbers[numbers.length - 1], new RowState(load.persister, numbers), null);
+            // With the numbers, since another thread may be about to read them.
+            ORIGINS.put(instance, known, numbers);
+        }
+        return (Origin) known;
+    }
+
+    private void remember(Object entity, Object id, RowState row) {
+        EntityPersister persister = row.persister();
+        Map<EntityPersister, Load> loads = lastLoads.getOrCreate(Thread.currentThread(), HashMap::new);
+        Load load = loads.get(persister);
+        if (load == null || load.time != row.time()) {
+            load = new Load(persister, BulkUpdates.ofThread(), row.time());
+            loads.put(persister, load);
+        }
+        int idHash = persister.getIdentifierType().getHashCode(id, persister.getFactory());
+        Held lock = CurrentLock.innermostLock();
+        if (lock == null && row.packed() != null) {
+            long[] numbers = Arrays.copyOf(row.packed(), row.packed().length + 1);
+            numbers[numbers.length - 1] = idHash;
+            ORIGINS.put(entity, load, numbers);
+        } else {
+            ORIGINS.put(entity, new Origin(load, idHash, row, lock));
+        }
     }
 
     @Override
     public void onPostLoad(PostLoadEvent event) {
         Object entity = event.getEntity();
-        // The application may be refreshing an entity that is remembered.
-        if (!isWorthRemembering(entity, event.getSession()) && ORIGINS.get(entity) == null) {
-            return;
-        }
         // The event has the persister of a proxy, which may be that of a superclass.
         EntityEntry entry = event.getSession().getPersistenceContextInternal().getEntry(entity);
-        if (entry != null && !entry.getPersister().isVersioned()) {
-            remember(
-                    entity,
-                    entry.getPersister(),
-                    entry.getId(),
-                    entry.getPersister().getValues(entity),
-                    event.getSession());
+        if (entry != null && needsOrigin(entity, entry.getPersister())) {
+            // A read-only entity has no snapshot.
+            RowState row = entry.getLoadedState() == null
+                    ? RowState.of(entry.getPersister(), entity)
+                    : new RowState(entry.getPersister(), entry.getLoadedState(), true);
+            remember(entity, entry.getId(), row);
         }
     }
 
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        Origin origin = ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event) instanceof SessionImplementor session
-                        && isWorthRemembering(event.getEntity(), session)
-                ? remember(event.getEntity(), event.getPersister(), event.getId(), event.getState(), session)
-                : null;
-        if (origin != null) {
-            origin.isInserted = true;
-            written(event.getEntity(), event.getState());
+        HAS_ROW.put(event.getEntity(), true);
+        if (needsOrigin(event.getEntity(), event.getPersister()) && event.getId() != null && event.getState() != null) {
+            remember(event.getEntity(), event.getId(), new RowState(event.getPersister(), event.getState()));
+            Origin origin = originOf(event.getEntity());
+            origin.onCommit(new Write(origin.read));
         }
     }
 
     @Override
     public void onPostUpdate(PostUpdateEvent event) {
-        written(event.getEntity(), event.getState());
-    }
-
-    private static void written(Object entity, Object[] attributes) {
-        Origin origin = originOf(entity);
-        if (origin != null && attributes != null) {
-            origin.pending().row = new RowState(origin.persister, attributes);
+        Origin origin = originOf(event.getEntity());
+        if (origin != null && event.getState() != null) {
+            Write write = origin.pending();
+            write.row = new RowState(origin.persister, event.getState());
+            write.outcome.flushedTypes.add(origin.persister.getRootEntityName());
         }
     }
 
     @Override
     public void onPostDelete(PostDeleteEvent event) {
-        Origin origin = originOf(event.getEntity());
-        if (origin != null) {
-            origin.isDeleted = true;
-        }
+        HAS_ROW.put(event.getEntity(), false);
     }
 
     @Override
@@ -323,12 +300,6 @@ final class DetachedEntities
         Object entity = Hibernate.unproxy(event.getOriginal());
         Origin origin = originOf(entity);
         SessionImplementor session = event.getSession();
-        if (!session.getPersistenceContextInternal().isEntryFor(entity)) {
-            lockedTypes.add(entity.getClass());
-            if (origin == null) {
-                warnIfSkipped(entity.getClass(), session);
-            }
-        }
         if (origin == null
                 || origin.readUnder == lock
                 || origin.isWrittenInThisTransaction()
@@ -344,29 +315,25 @@ final class DetachedEntities
             return;
         }
         Object managed = Hibernate.unproxy(session.find(persister.getMappedClass(), id));
-        Origin stored = originOfManaged(managed, session);
+        Origin stored = originOf(managed);
         if (stored == null) {
             return;
         }
         RowState before = stored.committed();
-        List<Integer> conflicts = staleAttributes(entity, managed, session, lock)
+        RowState read = origin.committed();
+        RowState current = RowState.of(persister, entity);
+        List<Integer> conflicts = staleAttributes(entity, managed, session)
                 .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
                         // Two equal numbers may be two increments.
-                        || persister.getValue(entity, i) instanceof Number
-                        || RowState.of(persister, entity).differsAt(i, before, session))
-                .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
-                        || !origin.ownUpdates(lock.lease().key())
-                                .explain(
-                                        persister,
-                                        i,
-                                        origin.committed().valueAt(i),
-                                        before.valueAt(i),
-                                        () -> origin.committed().isCommittedAt(i, id, session)))
-                .filter(i -> !origin.statements.computes(persister, i))
+                        || read.changesAt(i, before, session).stream()
+                                .anyMatch(change -> change.isNumber() && persister.getValue(entity, i) != null)
+                        || current.differsAt(i, before, session))
+                .filter(i -> !origin.ownUpdates(lock.lease().key())
+                        .explain(read, before, i, id, read.differsAt(i, current, session), session))
                 .boxed()
                 .toList();
         if (!conflicts.isEmpty()) {
-            StaleMerge merge = new StaleMerge(session, stored, id, origin.committed(), before, conflicts, lock);
+            StaleMerge merge = new StaleMerge(session, managed, stored, id, read, before, conflicts, lock);
             if (!CallersTransaction.isActive()) {
                 throw merge.failure(conflicts.get(0));
             }
@@ -386,18 +353,17 @@ final class DetachedEntities
             Origin origin = originOf(argument);
             if (origin != null
                     && origin.readUnder != lock
-                    && isCurrent(Hibernate.unproxy(argument), origin.persister, lock)) {
+                    && isCurrent(Hibernate.unproxy(argument), origin.persister)) {
                 origin.readUnder = lock;
             }
         }
     }
 
-    private static boolean isCurrent(Object entity, EntityPersister persister, Held lock) {
+    private static boolean isCurrent(Object entity, EntityPersister persister) {
         try (SessionImplementor reader = PersistenceContexts.openReader(persister.getFactory())) {
             Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
             Object row = Hibernate.unproxy(reader.find(persister.getMappedClass(), id));
-            return row != null
-                    && staleAttributes(entity, row, reader, lock).findAny().isEmpty();
+            return row != null && staleAttributes(entity, row, reader).findAny().isEmpty();
         } catch (RuntimeException e) {
             // The method may not need the database.
             LOG.debug("can't read the row of an argument", e);
@@ -406,22 +372,20 @@ final class DetachedEntities
     }
 
     /** The indexes of the attributes that an entity has read differently from its managed copy. */
-    private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session, Held lock) {
+    private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session) {
         Origin origin = originOf(entity);
-        RowState stored = originOfManaged(managed, session).committed();
+        RowState stored = originOf(managed).committed();
         EntityPersister persister = origin.persister;
         Object[] attributes = persister.getValues(entity);
         return IntStream.range(0, attributes.length)
                 .filter(i -> attributes[i] instanceof PersistentCollection<?> collection
-                        ? !origin.isMerged()
-                                && isStale(origin, collection, persister.getValue(managed, i), session, lock)
+                        ? !origin.isMerged() && isStale(collection, persister.getValue(managed, i), session)
                         : persister.getPropertyUpdateability()[i]
                                 && origin.committed().differsAt(i, stored, session));
     }
 
     /** Merging the inverse side of an association writes nothing, unless it removes orphans. */
-    private static boolean isStale(
-            Origin origin, PersistentCollection<?> detached, Object managed, SessionImplementor session, Held lock) {
+    private static boolean isStale(PersistentCollection<?> detached, Object managed, SessionImplementor session) {
         if (!detached.wasInitialized()
                 || detached.getStoredSnapshot() == null
                 || !(managed instanceof PersistentCollection<?> current)) {
@@ -435,15 +399,10 @@ final class DetachedEntities
         }
         current.forceInitialization();
         AttributeValues values = new AttributeValues(session);
-        return new CollectionChange(
-                        detached,
-                        mapping,
-                        session,
-                        origin.statements,
-                        origin.ownUpdates(lock.lease().key()))
-                .isStale(
-                        values.countElements(mapping, detached.getStoredSnapshot()),
-                        values.countElements(mapping, current.getStoredSnapshot()));
+        // That includes elements that a query has omitted. The merge would delete them, and they may be another
+        // writer's.
+        return !values.countElements(mapping, detached.getStoredSnapshot())
+                .equals(values.countElements(mapping, current.getStoredSnapshot()));
     }
 
     /**
@@ -455,6 +414,7 @@ final class DetachedEntities
      */
     private record StaleMerge(
             SessionImplementor session,
+            Object managed,
             Origin stored,
             Object id,
             RowState read,
@@ -468,7 +428,7 @@ final class DetachedEntities
                 return;
             }
             session.flush();
-            if (stored.isDeleted) {
+            if (wasDeleted(managed)) {
                 return;
             }
             try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
@@ -476,8 +436,7 @@ final class DetachedEntities
                 RowState written = stored.pending().row;
                 RowState after = row == null ? written : RowState.of(stored.persister, row);
                 for (int i : conflicts) {
-                    if (!before.isMaintainedAt(i, written, after, session)
-                            && !read.isCommittedAt(i, id, session).orElse(false)) {
+                    if (!before.isMaintainedAt(i, written, after, session) && !read.isCommittedAt(i, id, session)) {
                         throw failure(i);
                     }
                 }

@@ -16,16 +16,11 @@ record EntityChecks(
 
     @Override
     public void afterSingletonsInstantiated() {
-        var locked = locks.annotatedMethods(beans);
+        boolean hasLocks = locks.guardsOf(beans).findAny().isPresent();
         // A leader's fence refreshes entities too.
-        if (locked.isEmpty()
-                && leaders.annotatedMethods(beans).values().stream()
-                        .flatMap(methods -> methods.values().stream())
-                        .allMatch(guard -> guard.fence().isEmpty())) {
+        if (!hasLocks && leaders.guardsOf(beans).allMatch(guard -> guard.fence().isEmpty())) {
             return;
         }
-        LockedEntityTypes types = new LockedEntityTypes();
-        locked.forEach((bean, methods) -> methods.keySet().forEach(method -> types.addParameters(method, bean)));
         beans.getBeansOfType(EntityManagerFactory.class, false, true).forEach((name, factory) -> {
             // A mock has no metamodel.
             String provider = ObjectUtils.nullSafeClassName(factory.getMetamodel());
@@ -33,11 +28,11 @@ record EntityChecks(
             if (isHibernate) {
                 SessionStatements.install(factory);
             }
-            if (locked.isEmpty()) {
+            if (!hasLocks) {
                 return;
             }
             if (isHibernate) {
-                DetachedEntities.install(factory, types);
+                DetachedEntities.install(factory);
                 return;
             }
             if (provider.startsWith("org.eclipse.persistence.")) {

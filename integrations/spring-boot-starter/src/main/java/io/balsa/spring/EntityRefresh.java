@@ -9,7 +9,6 @@ import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,6 +59,7 @@ final class EntityRefresh {
     private final boolean isDirty;
 
     private TableVisibility visibility;
+    private Object[] storedState;
     private boolean isCompared;
     private boolean isInDoubt;
     private boolean isRefreshed;
@@ -174,7 +174,7 @@ final class EntityRefresh {
         if (hasNewVersion && isUnreliable(persister, Rows.MAYBE_OTHERS)) {
             return;
         }
-        Object[] storedState = snapshot(stored, row);
+        storedState = snapshot(stored, row);
         List<Integer> collectionsLast = IntStream.range(0, names.length)
                 .boxed()
                 .sorted(Comparator.comparing(i -> persister.getPropertyTypes()[i].isCollectionType()))
@@ -229,7 +229,7 @@ final class EntityRefresh {
                                         .getMappingMetamodel()
                                         .getEntityDescriptor(association.getAssociatedEntityName()),
                                 Rows.SOME))
-                || isExplained(indexOf(name), loaded[i], stored, isOverwritten)) {
+                || isExplained(indexOf(name), isOverwritten)) {
             return false;
         }
         if (isOverwritten) {
@@ -239,10 +239,10 @@ final class EntityRefresh {
                     && values.areEqual(type, current[i], stored)
                     && (seenBy != SeenBy.METHOD || session.getActionQueue().hasAfterTransactionActions());
             if (isSameChange
-                    || (values.areEqual(type, loaded[i], current[i]) && mayBeOwnTimestamp(stored))
+                    || (values.areEqual(type, loaded[i], current[i]) && mayBeOwnTimestamp(name, stored))
                     || isWritten()
                     || Rounding.mayBeStoredAs(loaded[i], stored)
-                    || isUncommitted(indexOf(name)).orElse(false)) {
+                    || isUncommitted(indexOf(name))) {
                 return false;
             }
             throw conflict(name);
@@ -270,27 +270,54 @@ final class EntityRefresh {
         return isUnreliable;
     }
 
-    /** Whether the caller's own statements may have caused a difference. */
-    private boolean isExplained(int attribute, Object loaded, Object stored, boolean isOverwritten) {
-        boolean isExplained = statements().computes(persister, attribute)
-                || ownUpdates(isOverwritten)
-                        .explain(
-                                persister,
-                                attribute,
-                                loaded,
-                                stored,
-                                () -> isWritten() ? Optional.of(true) : isUncommitted(attribute));
+    /** Whether a difference is the caller's own work. A value that a native query has computed can't be compared, so it may only be read. */
+    private boolean isExplained(int attribute, boolean isOverwritten) {
+        if (!isOverwritten && statements().computes(persister, attribute)) {
+            isInDoubt = true;
+            return true;
+        }
+        OwnUpdates own = ownUpdates(isOverwritten);
+        boolean isExplained = !own.runs().isEmpty()
+                && own.explain(
+                        new RowState(persister, loadedState, true),
+                        new RowState(persister, storedState, true),
+                        attribute,
+                        id(),
+                        !values.areEqual(
+                                persister.getPropertyTypes()[attribute],
+                                loadedState[attribute],
+                                currentState[attribute]),
+                        session);
         lacksOwnChange |= isExplained;
         return isExplained;
     }
 
-    /** A row that only the method can see was not refreshed, so it lacks the time that a trigger has set at the session's last write. */
-    private boolean mayBeOwnTimestamp(Object stored) {
-        String[] tables = persister.getPropertySpaces();
-        return (stored instanceof Temporal || stored instanceof Date)
-                && visibility.of(tables) != Rows.ALL
-                && statements()
-                        .any(sql -> Stream.of(tables).anyMatch(table -> sql.updates(table) || sql.inserts(table)));
+    /** A row that only the method can see was not refreshed, so it lacks the time that a trigger has set at the entity's last write. */
+    private boolean mayBeOwnTimestamp(String name, Object stored) {
+        boolean mayBe = (stored instanceof Temporal || stored instanceof Date)
+                && DetachedEntities.wasWritten(entity)
+                && StaleWrites.of(session).unseen().contains(entity);
+        if (mayBe) {
+            StaleEntity.warn(
+                    entry.getEntityName() + "." + name, "overwrites a newer time, which a trigger has probably set");
+        }
+        return mayBe;
+    }
+
+    boolean isCompared() {
+        return isCompared;
+    }
+
+    private boolean isHiddenByCaller(Object element) {
+        EntityRefresh other = forOther(element);
+        if (other.ownUpdates(other.isDirty).runs().isEmpty()) {
+            return false;
+        }
+        try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
+            return reader.find(other.persister.getMappedClass(), other.id()) == null
+                    && !other.isDeleted(visibility)
+                    && other.lacksOwnChange;
+        }
     }
 
     private SessionStatements statements() {
@@ -302,7 +329,7 @@ final class EntityRefresh {
         return isOverwritten ? all : all.exceptUnderReleasedLocks();
     }
 
-    private Optional<Boolean> isUncommitted(int attribute) {
+    private boolean isUncommitted(int attribute) {
         return new RowState(persister, loadedState).isCommittedAt(attribute, id(), session);
     }
 
@@ -348,17 +375,19 @@ final class EntityRefresh {
         // With a proven writer, and in the transaction that has read the owner, a policy is no reason for doubt. A
         // commit resets the lock mode.
         Rows trusted = isRefreshed && entry.getLockMode() != LockMode.NONE ? Rows.SOME : Rows.ALL;
-        var finding = new CollectionChange(old, mapping, session, statements(), ownUpdates(!ours.equals(before)))
+        var finding = new CollectionChange(old, mapping, session, statements(), this::isHiddenByCaller)
                 .find(
                         id(),
                         before,
                         ours,
+                        current[i] != loaded[i],
                         stored,
                         tables -> visibility.of(tables).compareTo(trusted) <= 0);
         if (finding == CollectionChange.Finding.NONE) {
             return false;
         }
-        if (finding == CollectionChange.Finding.CHECK && seenBy != SeenBy.METHOD) {
+        if (finding == CollectionChange.Finding.PARTIAL
+                || (finding == CollectionChange.Finding.CHECK && seenBy != SeenBy.METHOD)) {
             isInDoubt = true;
             return false;
         }
@@ -382,28 +411,24 @@ final class EntityRefresh {
             return false;
         }
         // This read ignores @SQLRestriction and @TenantId, as an association or a native query may have.
-        Object[] hidden;
         try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
             reader.disableFilter(TenantIdBinder.FILTER_NAME);
-            hidden = persister.getDatabaseSnapshot(id(), reader);
+            storedState = persister.getDatabaseSnapshot(id(), reader);
         }
         Type[] types = persister.getPropertyTypes();
-        for (int i = 0; hidden != null && i < Math.min(hidden.length, types.length); i++) {
+        for (int i = 0; storedState != null && i < Math.min(storedState.length, types.length); i++) {
             if (types[i] instanceof BasicType
                     && persister.getPropertyUpdateability()[i]
                     && AttributeValues.isKnown(loadedState[i])
-                    && !values.areEqual(types[i], loadedState[i], hidden[i])
-                    && !Rounding.mayBeStoredAs(loadedState[i], hidden[i])
-                    && !isExplained(i, loadedState[i], hidden[i], isDirty)) {
+                    && !values.areEqual(types[i], loadedState[i], storedState[i])
+                    && !Rounding.mayBeStoredAs(loadedState[i], storedState[i])
+                    && !isExplained(i, isDirty)) {
                 return true;
             }
         }
-        String[] names = persister.getPropertySpaces();
-        return hidden == null
-                && tables.of(names) == Rows.ALL
-                && !statements().mayLoadNatively(persister)
-                && !ownUpdates(isDirty)
-                        .any(sql -> Stream.of(names).anyMatch(table -> sql.updates(table) || sql.deletes(table)));
+        return storedState == null
+                && tables.of(persister.getPropertySpaces()) == Rows.ALL
+                && !statements().mayInvent(persister);
     }
 
     /** For a deleted row. Once detached, changes of the entity would be ignored, and saving it would insert it again. */

@@ -1,30 +1,33 @@
 package io.balsa.spring;
 
-import java.util.function.IntUnaryOperator;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 
-/**
- * Stands in for a value that is too large to keep.
- *
- * @param hash FNV-1a; for a string, without the spaces with which a database may pad it
- */
-record Fingerprint(int length, long hash) {
-    static Fingerprint of(String text) {
-        int end = text.length();
-        while (end > 0 && text.charAt(end - 1) == ' ') {
-            end--;
+/** Hashes of 64 bits, which stand in for strings and byte arrays. */
+final class Fingerprint {
+    private static final int MAX_SHORT_STRING = 64;
+
+    private Fingerprint() {}
+
+    /** FNV-1a for a short string, since that allocates nothing. */
+    static long of(String text) {
+        if (text.length() > MAX_SHORT_STRING) {
+            return of(text.getBytes(StandardCharsets.UTF_8));
         }
-        return new Fingerprint(text.length(), hashOf(end, text::charAt));
+        long hash = 0xcbf29ce484222325L;
+        for (int i = 0; i < text.length(); i++) {
+            hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
+        }
+        return hash;
     }
 
-    static Fingerprint of(byte[] bytes) {
-        return new Fingerprint(bytes.length, hashOf(bytes.length, i -> bytes[i] & 0xff));
-    }
-
-    private static long hashOf(int count, IntUnaryOperator element) {
-        long result = 0xcbf29ce484222325L;
-        for (int i = 0; i < count; i++) {
-            result = (result ^ element.applyAsInt(i)) * 0x100000001b3L;
-        }
-        return result;
+    /** Two checksums with different polynomials, for which CPUs have instructions. */
+    static long of(byte[] bytes) {
+        CRC32 high = new CRC32();
+        CRC32C low = new CRC32C();
+        high.update(bytes);
+        low.update(bytes);
+        return (high.getValue() << 32) | low.getValue();
     }
 }

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
@@ -76,14 +75,13 @@ final class GuardPostProcessor<G extends Guard> extends AbstractBeanFactoryAware
         return processed;
     }
 
-    /** The annotated methods of each bean that has some, even if it is not created yet. */
-    Map<Class<?>, Map<Method, G>> annotatedMethods(ListableBeanFactory beans) {
+    /** The guards of all annotated methods, even of beans that are not created yet. */
+    Stream<G> guardsOf(ListableBeanFactory beans) {
         return Stream.concat(
                         checked.stream(),
                         Stream.of(beans.getBeanDefinitionNames()).map(name -> beans.getType(name, false)))
                 .filter(this::appliesTo)
-                .distinct()
-                .collect(Collectors.toMap(type -> type, methods::of));
+                .flatMap(type -> methods.of(type).values().stream());
     }
 
     private boolean appliesTo(Class<?> type) {

@@ -1,29 +1,33 @@
 package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
-import io.balsa.raft.logging.Log;
 import io.balsa.spring.BulkUpdates.Run;
+import io.balsa.spring.RowState.Change;
 import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.type.BasicType;
 
 /**
- * The caller's bulk updates since it has read an entity. A difference that they explain is no evidence of another writer. Their parameters, and
- * thus their rows, are unknown.
+ * The caller's bulk updates since it has read an entity. A changed column counts as their work only with evidence; in doubt, it is another
+ * writer's. The evidence is one of these:
+ *
+ * <ul>
+ *   <li>The row was last written by one of their transactions, in which each update of the table replaces that column, or adds exactly the
+ *       difference. Then nothing of another writer is left in the column.
+ *   <li>The column has the constant that they assign, as {@code 'claimed'}, and the caller has replaced it in the entity. The database must
+ *       not name another writer.
+ *   <li>The change is not committed, so it is the current transaction's.
+ * </ul>
+ *
+ * @param writtenIn the transaction that has last flushed the entity itself, or null
  */
-record OwnUpdates(List<Run> runs, long readTime) {
-    private static final Log LOG = Log.of(OwnUpdates.class);
-    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-    private static final String NUMBER = "[+-]?\\d+(\\.\\d+)?";
-
+record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
     /**
      * The caller is this thread, and the one that has read the entity. Pooled threads also serve other holders, and a loop locks other rows, so an
      * update under a lock needs a further link to the caller.
@@ -31,19 +35,20 @@ record OwnUpdates(List<Run> runs, long readTime) {
      * @param readUnder the lock under which the entity was read, or null
      * @param key of the lock under which the entity is used
      */
-    static OwnUpdates since(long readTime, SessionStatements reader, Held readUnder, String key) {
+    static OwnUpdates since(
+            long readTime, BulkUpdates reader, Held readUnder, String key, TransactionOutcome writtenIn) {
         BulkUpdates here = BulkUpdates.ofThread();
         BiPredicate<BulkUpdates, LockLease> isOwn = (thread, lock) -> lock == null
                 || (readUnder != null && lock == readUnder.lease())
                 || (thread == here && lock.isValid())
-                || (lock.key().equals(key) && (lock.isValid() || reader.bulkUpdates() == here));
+                || (lock.key().equals(key) && (lock.isValid() || reader == here));
         return new OwnUpdates(
-                Stream.of(reader.bulkUpdates(), here)
+                Stream.of(reader, here)
                         .distinct()
                         .flatMap(
                                 thread -> thread.since(readTime).stream().filter(run -> isOwn.test(thread, run.lock())))
                         .toList(),
-                readTime);
+                writtenIn);
     }
 
     /** In a loop that locks and updates one row at a time, each update would hide what another holder has done to the next row. */
@@ -52,92 +57,93 @@ record OwnUpdates(List<Run> runs, long readTime) {
                 runs.stream()
                         .filter(run -> run.lock() == null || run.lock().isValid())
                         .toList(),
-                readTime);
-    }
-
-    boolean any(Predicate<SqlText> test) {
-        return runs.stream().anyMatch(run -> test.test(new SqlText(run.sql())));
+                writtenIn);
     }
 
     /**
-     * Whether they may have changed an attribute from the loaded to the stored value.
+     * Whether they account for the whole difference of an attribute.
      *
-     * @param isUncommitted whether the committed row still has the loaded value, if that can be read
+     * @param isEdited whether the caller has given the attribute a new value
      */
     boolean explain(
-            EntityPersister type,
-            int attribute,
-            Object loaded,
-            Object stored,
-            Supplier<Optional<Boolean>> isUncommitted) {
-        List<Run> relevant = runs.stream()
-                .filter(run -> assignments(run, type, attribute).findAny().isPresent())
-                .toList();
-        if (relevant.isEmpty()) {
-            return false;
+            RowState read, RowState stored, int attribute, Object id, boolean isEdited, SessionImplementor session) {
+        EntityPersister type = read.persister();
+        List<Change> changes = read.changesAt(attribute, stored, session);
+        for (Change change : changes) {
+            if (change.column() == null) {
+                return false;
+            }
+            String table = change.column().getContainingTableExpression();
+            Map<String, SqlText> texts = new HashMap<>();
+            List<Run> ofTable = runs.stream()
+                    .filter(run ->
+                            texts.computeIfAbsent(run.sql(), SqlText::new).updates(table))
+                    .toList();
+            Function<Run, String> value =
+                    run -> texts.get(run.sql()).assignedTo(change.column().getSelectionExpression());
+            List<Run> ofColumn =
+                    ofTable.stream().filter(run -> !value.apply(run).isEmpty()).toList();
+            if (ofColumn.isEmpty()) {
+                return false;
+            }
+            String writer =
+                    ofColumn.get(0).transaction() == null ? null : RowWriters.lastTransaction(session, type, table, id);
+            List<Run> last = ofTable.stream()
+                    .filter(run -> writer != null && writer.equals(run.transaction()))
+                    .toList();
+            boolean isOwn = (!last.isEmpty()
+                            && last.stream()
+                                    .allMatch(run -> !mayFlushRow(run, type) && accountsFor(value.apply(run), change)))
+                    || (isEdited
+                            && (writer == null || !last.isEmpty())
+                            && ofColumn.stream().anyMatch(run -> isConstant(value.apply(run), change.after())))
+                    || (ofColumn.stream().anyMatch(run -> !run.outcome().isCommitted)
+                            && read.isCommittedAt(attribute, id, session));
+            if (!isOwn) {
+                return false;
+            }
         }
-        Optional<Boolean> proof = relevant.stream().allMatch(run -> run.lastCommit() <= readTime)
-                ? isUncommitted.get()
-                : Optional.empty();
-        if (proof.isPresent()) {
-            return proof.get();
+        if (!changes.isEmpty()) {
+            StaleEntity.warn(
+                    type.getEntityName() + "." + type.getPropertyNames()[attribute],
+                    "lacks a bulk update of its own caller, which saving it overwrites");
         }
-        boolean isPlain =
-                type.getPropertyTypes()[attribute] instanceof BasicType<?> basic && basic.getValueConverter() == null;
-        boolean isExplained = relevant.stream()
-                .flatMap(run -> assignments(run, type, attribute))
-                .anyMatch(value -> mayYield(value, loaded, stored, isPlain));
-        String name = type.getEntityName() + "." + type.getPropertyNames()[attribute];
-        if (isExplained && WARNED.add(name)) {
-            LOG.warn(
-                    "{} has changed since it was read, probably by the caller's own bulk update, so @BalsaLock neither refreshes nor checks it;"
-                            + " read the entity again after the update, or give it a @Version",
-                    name);
-        }
-        return isExplained;
+        return !changes.isEmpty();
     }
 
-    private static Stream<String> assignments(Run run, EntityPersister type, int attribute) {
-        SqlText sql = new SqlText(run.sql());
-        return Stream.of(type.getPropertySpaces()).anyMatch(sql::updates)
-                ? SessionStatements.columnsOf(type.getAttributeMapping(attribute)).stream()
-                        .flatMap(sql::assignedTo)
-                : Stream.empty();
+    /** Then the transaction may have written the row through another instance, while its bulk update matched other rows. */
+    private boolean mayFlushRow(Run run, EntityPersister type) {
+        return run.outcome() != writtenIn && run.outcome().flushedTypes.contains(type.getRootEntityName());
     }
 
-    /**
-     * @param expression from {@link SqlText#assignedTo}
-     * @param isPlain whether the values are those of the column, and not converted or embedded
-     */
-    private static boolean mayYield(String expression, Object loaded, Object stored, boolean isPlain) {
-        BigDecimal before = decimal(loaded);
-        BigDecimal after = decimal(stored);
-        if ((after != null || !isPlain) && expression.contains("@")) {
-            // An unknown increment would explain any value, and so hide each deposit of another holder.
-            return before != null
-                    && after != null
-                    && expression.matches("@" + NUMBER)
-                    && before.add(new BigDecimal(expression.substring(1))).compareTo(after) == 0;
+    /** An unknown increment would explain any value, and so hide each deposit of another holder. */
+    private static boolean accountsFor(String expression, Change change) {
+        if (!expression.contains(SqlText.OLD_VALUE)) {
+            return !expression.isEmpty();
         }
-        if (!isPlain) {
-            return true;
+        BigDecimal before = decimal(change.before());
+        BigDecimal after = decimal(change.after());
+        BigDecimal increment = decimal(expression.replaceAll("[() ]", "").substring(1));
+        return before != null
+                && after != null
+                && increment != null
+                && before.add(increment).compareTo(after) == 0;
+    }
+
+    /** Not for a number, which another writer may have reached by an increment. */
+    @SuppressWarnings("EnumOrdinal")
+    private static boolean isConstant(String expression, Object stored) {
+        if (stored instanceof Enum<?> constant) {
+            return expression.equals("'" + constant.name() + "'")
+                    || expression.equals(String.valueOf(constant.ordinal()));
         }
-        if (after != null && expression.matches(NUMBER)) {
-            return new BigDecimal(expression).compareTo(after) == 0;
+        if (stored instanceof Boolean flag) {
+            return expression.equalsIgnoreCase(flag.toString()) || expression.equals(flag ? "1" : "0");
         }
-        Object value = stored instanceof Enum<?> constant ? constant.name() : stored;
-        if (value instanceof String text && expression.matches("'\\w*'")) {
-            return expression.equals("'" + text.strip() + "'");
-        }
-        if (value instanceof Fingerprint text && expression.matches("'\\w*'")) {
-            return Fingerprint.of(expression.replace("'", "")).hash() == text.hash();
-        }
-        return stored == null || !expression.equalsIgnoreCase("null");
+        return expression.matches("'[^']*'") && stored.equals(Fingerprint.of(expression.replace("'", "")));
     }
 
     private static BigDecimal decimal(Object value) {
-        return value instanceof Number && value.toString().matches(NUMBER + "(E.*)?")
-                ? new BigDecimal(value.toString())
-                : null;
+        return value.toString().matches("[+-]?\\d+(\\.\\d+)?(E[+-]?\\d+)?") ? new BigDecimal(value.toString()) : null;
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +57,7 @@ final class PersistenceContexts {
     private static final int MAX_RECENT = 32;
 
     private static final String SIZES = PersistenceContexts.class.getName();
-    private static final String RETRY = SIZES + ".retry";
+    private static final String IN_DOUBT = SIZES + ".inDoubt";
     private static final Map<EntityPersister, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
@@ -78,22 +79,35 @@ final class PersistenceContexts {
     /** Refreshes, and prepares for a transaction that has begun before the lock. */
     static void lockAcquired(LockLease lease, MethodInvocation call) {
         sessions().forEach(session -> StaleWrites.of(session).detectSnapshot());
-        refresh(lease, call);
+        ((ProxyMethodInvocation) call).setUserAttribute(IN_DOUBT, refreshAll(lease, call));
     }
 
     /** A transaction manager or an aspect may have made the settings that a read before the method's transaction lacked. */
     static void retryInTransaction(LockLease lease, MethodInvocation call) {
-        if (((ProxyMethodInvocation) call).getUserAttribute(RETRY) != null && CallersTransaction.isActive()) {
-            refresh(lease, call);
+        if (((ProxyMethodInvocation) call).getUserAttribute(IN_DOUBT) instanceof Set<?> types && !types.isEmpty()) {
+            warn(CallersTransaction.isActive() ? refreshAll(lease, call) : types);
         }
     }
 
     /** @throws org.springframework.dao.OptimisticLockingFailureException if an entity can't be refreshed without losing an update */
     static void refresh(LockLease lease, MethodInvocation call) {
-        sessions().forEach(session -> refresh(session, lease, call));
+        warn(refreshAll(lease, call));
     }
 
-    private static void refresh(SessionImplementor session, LockLease lease, MethodInvocation call) {
+    private static void warn(Set<?> types) {
+        types.forEach(type -> StaleEntity.warn(
+                type.toString(), "may be stale, since the lock can't repeat that read; only its write is checked"));
+    }
+
+    /** @return the types of the entities that remain in doubt */
+    private static Set<String> refreshAll(LockLease lease, MethodInvocation call) {
+        Set<String> inDoubt = new HashSet<>();
+        sessions().forEach(session -> refresh(session, lease, call, inDoubt));
+        return inDoubt;
+    }
+
+    private static void refresh(
+            SessionImplementor session, LockLease lease, MethodInvocation call, Set<String> inDoubt) {
         List<Object> managed = EntityRefresh.managed(session, 0).toList();
         Set<Object> passed = identitySet();
         if (!managed.isEmpty()) {
@@ -126,7 +140,10 @@ final class PersistenceContexts {
                 unrefreshed.remove(entity.entity());
             } else if (hasTable(entity.persister())
                     && session.getPersistenceContextInternal().isEntryFor(entity.entity())) {
-                ((ProxyMethodInvocation) call).setUserAttribute(RETRY, true);
+                inDoubt.add(entity.persister().getEntityName());
+                if (!entity.isCompared()) {
+                    writes.unseen().add(entity.entity());
+                }
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.Filter;
 import org.hibernate.binder.internal.TenantIdBinder;
@@ -27,10 +28,10 @@ import org.hibernate.resource.jdbc.spi.StatementInspector;
  */
 final class SessionStatements {
     private static final int MAX_CHARACTERS = 256 * 1024;
-    /** By session, or by thread until a session that Spring has not bound to it loads an entity. */
+    private static final Pattern UPDATE =
+            Pattern.compile("\\bupdate\\s.*?\\sset\\s", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final WeakIdentityMap<Object, SessionStatements> ALL = new WeakIdentityMap<>();
 
-    private final BulkUpdates bulkUpdates = BulkUpdates.ofThread();
     private final long start = BulkUpdates.now();
     private final Set<Statement> statements = new HashSet<>();
     private long characters;
@@ -41,25 +42,20 @@ final class SessionStatements {
         @Override
         public String inspect(String sql) {
             for (SessionImplementor session : PersistenceContexts.boundSessions()) {
-                if (session.getFactory() == factory) {
-                    ALL.getOrCreate(session, SessionStatements::new).add(new Statement(sql, filtersOf(session)));
-                    if (isBulk(sql, session)) {
-                        BulkUpdates.ofThread().add(sql);
-                    }
-                    return next.inspect(sql);
+                if (session.getFactory() != factory
+                        || session.getPersistenceContextInternal().isFlushing()) {
+                    continue;
+                }
+                if (!sql.startsWith("select ")
+                        && session.isTransactionInProgress()
+                        && UPDATE.matcher(sql).find()) {
+                    BulkUpdates.ofThread().add(sql, session);
+                } else {
+                    of(session).add(new Statement(sql, filtersOf(session)));
                 }
             }
-            ALL.getOrCreate(Thread.currentThread(), SessionStatements::new).add(new Statement(sql, Map.of()));
             return next.inspect(sql);
         }
-    }
-
-    /** Before {@code executeUpdate}, Hibernate schedules the eviction of caches. An update that returns rows runs as a query. */
-    private static boolean isBulk(String sql, SessionImplementor session) {
-        return !sql.startsWith("select ")
-                && !session.getPersistenceContextInternal().isFlushing()
-                && (session.getActionQueue().hasAfterTransactionActions()
-                        || (!sql.startsWith("insert ") && (sql.contains("returning") || sql.contains("RETURNING"))));
     }
 
     static void install(EntityManagerFactory bean) {
@@ -79,10 +75,7 @@ final class SessionStatements {
     }
 
     static SessionStatements of(SessionImplementor session) {
-        return ALL.getOrCreate(session, () -> {
-            SessionStatements unbound = ALL.remove(Thread.currentThread());
-            return unbound == null ? new SessionStatements() : unbound;
-        });
+        return ALL.getOrCreate(session, SessionStatements::new);
     }
 
     private synchronized void add(Statement statement) {
@@ -94,11 +87,6 @@ final class SessionStatements {
         }
     }
 
-    /** Those of the thread that began the session. */
-    BulkUpdates bulkUpdates() {
-        return bulkUpdates;
-    }
-
     /** In terms of {@link BulkUpdates#now()}. */
     long start() {
         return start;
@@ -108,12 +96,15 @@ final class SessionStatements {
         return characters <= MAX_CHARACTERS;
     }
 
-    synchronized boolean any(Predicate<SqlText> test) {
+    private synchronized boolean any(Predicate<SqlText> test) {
         return statements.stream().anyMatch(each -> test.test(new SqlText(each.sql)));
     }
 
-    boolean mayLoadNatively(EntityPersister type) {
-        return any(sql -> mayLoadNatively(sql, type));
+    /** Whether a native query may have returned an entity that its table never had. */
+    boolean mayInvent(EntityPersister type) {
+        return any(sql -> mayLoadNatively(sql, type)
+                && (sql.mentions("union")
+                        || columnsOf(type.getIdentifierMapping()).stream().anyMatch(sql::computes)));
     }
 
     private static boolean mayLoadNatively(SqlText sql, EntityPersister type) {

@@ -10,10 +10,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the text of a statement says about tables and columns. This is no parser: its findings only ever keep a lock from changing or rejecting an
- * entity. Hibernate names the tables of one join {@code i1_0}, {@code i1_1} and so on; {@code i1_} is their <i>stem</i>.
+ * What the text of a statement says about tables and columns. Hibernate reports neither which columns a bulk update assigns, nor whether a fetch
+ * join has a condition. Hibernate names the tables of one join {@code i1_0}, {@code i1_1} and so on; {@code i1_} is their <i>stem</i>.
  */
 record SqlText(String sql) {
+    static final String OLD_VALUE = "\0";
+
     private static final Pattern QUOTES = pattern("[\"`\\[\\]]");
     private static final Pattern SPACE = pattern("(?:\\s++|/\\*.*?\\*/)++");
     private static final String COLUMN = "\\b(\\w+\\d_)\\d+\\.(\\w+)";
@@ -54,14 +56,6 @@ record SqlText(String sql) {
         return isQuery() && has(" from ") && !has(COLUMN);
     }
 
-    boolean inserts(String table) {
-        return has("\\binto " + name(table));
-    }
-
-    boolean deletes(String table) {
-        return has("\\bdelete (\\w+ )?from " + name(table));
-    }
-
     boolean updates(String table) {
         return has("\\bupdate " + name(table)) || (has("\\bupdate (\\w+_\\d+ )?set ") && mentions(table));
     }
@@ -79,15 +73,28 @@ record SqlText(String sql) {
                         aliased.matcher(item).matches() && !plain.matcher(item).matches());
     }
 
-    /** The expressions that an update assigns to a column, up to their first comma, without parentheses, and with {@code @} for the column. */
-    Stream<String> assignedTo(String column) {
-        return pattern("(?:\\bset |, ?)" + name(column) + " ?= ?('[^']*+'|.*?)(?= ?,| where | from | returning |$)")
-                .matcher(sql)
-                .results()
-                .map(match -> match.group(1))
-                .map(value -> value.startsWith("'")
-                        ? value
-                        : pattern(name(column)).matcher(value).replaceAll("@").replaceAll("[() ]", ""));
+    /** The expression that an update assigns to a column, with {@link #OLD_VALUE} for the column itself. Empty if there is none. */
+    String assignedTo(String column) {
+        // Literals and parentheses may contain commas and keywords, so they are masked from the inside out.
+        String outline = masked(sql, "'[^']*+'");
+        Matcher set = pattern("\\bset ").matcher(outline);
+        int start = set.find() ? set.start() : 0;
+        outline = outline.substring(start);
+        for (String former = ""; !former.equals(outline); ) {
+            former = outline;
+            outline = masked(former, "\\([^()]*+\\)");
+        }
+        Matcher match = pattern("(?:^set |, ?)" + name(column) + " ?= ?(.*?)(?= ?[,;]| where | from | returning |$)")
+                .matcher(outline);
+        String value = match.find() ? sql.substring(start + match.start(1), start + match.end(1)) : "";
+        return value.matches("'[^']*'")
+                ? value
+                : pattern(name(column)).matcher(value).replaceAll(OLD_VALUE);
+    }
+
+    private static String masked(String text, String regex) {
+        return pattern(regex).matcher(text).replaceAll(match -> "#"
+                .repeat(match.group().length()));
     }
 
     /**

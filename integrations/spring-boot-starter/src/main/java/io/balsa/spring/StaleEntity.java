@@ -3,8 +3,9 @@ package io.balsa.spring;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -15,24 +16,30 @@ import org.springframework.orm.ObjectOptimisticLockingFailureException;
 final class StaleEntity {
     private static final Log LOG = Log.of(StaleEntity.class);
     private static final long SECOND_READ_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private StaleEntity() {}
 
-    /** Without a result, the conflict stands. */
-    static boolean isRefutedBy(Callable<Boolean> committedRead) {
-        return readCommitted(committedRead).orElse(false);
+    /** Logs a doubt about a type or an attribute, once. */
+    static void warn(String subject, String doubt) {
+        if (WARNED.add(subject + doubt)) {
+            LOG.warn(
+                    "{} was read before a lock, and {}; read it inside the locked method, in a transaction that begins there",
+                    subject,
+                    doubt);
+        }
     }
 
-    /** Reads outside the transaction. The pool may have no connection for that, so the wait is bounded. */
-    static Optional<Boolean> readCommitted(Callable<Boolean> committedRead) {
+    /** Reads outside the transaction. The pool may have no connection for that, so the wait is bounded, and the conflict then stands. */
+    static boolean isRefutedBy(Callable<Boolean> committedRead) {
         FutureTask<Boolean> read = new FutureTask<>(committedRead);
         ApplicationThreads.shared().execute(read);
         try {
-            return Optional.ofNullable(Uninterrupted.get(read, SECOND_READ_NANOS));
+            return Uninterrupted.get(read, SECOND_READ_NANOS);
         } catch (ExecutionException | TimeoutException e) {
             read.cancel(false);
             LOG.debug("can't read the committed row of an entity", e);
-            return Optional.empty();
+            return false;
         }
     }
 

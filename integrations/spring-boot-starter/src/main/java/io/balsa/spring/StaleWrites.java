@@ -27,6 +27,7 @@ final class StaleWrites implements SessionEventListener {
     // Each query may start a flush that writes nothing, so a change stays pending.
     private final transient IdentityHashMap<Object, EntityRefresh> checked = new IdentityHashMap<>();
     private final transient Set<Object> checkedCollections = PersistenceContexts.identitySet();
+    private final transient Set<Object> unseen = PersistenceContexts.identitySet();
 
     private transient Set<Object> unrefreshed = Set.of();
     private transient boolean readsSnapshot;
@@ -59,10 +60,16 @@ final class StaleWrites implements SessionEventListener {
         return readsSnapshot;
     }
 
+    /** The entities whose rows the last refresh could not see. */
+    Set<Object> unseen() {
+        return unseen;
+    }
+
     void checkWhileHeld(LockLease lease, Set<Object> entities) {
         dropReleased();
         leases.push(lease);
         unrefreshed = entities;
+        unseen.clear();
     }
 
     private void dropReleased() {

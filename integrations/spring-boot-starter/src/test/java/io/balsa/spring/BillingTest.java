@@ -124,6 +124,7 @@ abstract class BillingTest extends OneNodeTest {
     @Embeddable
     static class Stock {
         Integer units;
+        Integer reserved;
     }
 
     @EnableTransactionManagement
@@ -246,7 +247,7 @@ abstract class BillingTest extends OneNodeTest {
                     modified timestamptz);
                 CREATE TABLE invoice (id bigint PRIMARY KEY, amount int, paid bool, product_id bigint DEFAULT 1, customer_id bigint DEFAULT 1,
                     deleted bool DEFAULT false, tenant text DEFAULT 'ours');
-                CREATE TABLE product AS SELECT id, id AS price, 0 AS units, NULL::bytea AS image, NULL::bigint AS successor_id
+                CREATE TABLE product AS SELECT id, id AS price, 0 AS units, NULL::bytea AS image, NULL::bigint AS successor_id, 0 AS reserved
                     FROM generate_series(1, 3) id;
                 CREATE TABLE wish (customer_id bigint, wishes_id bigint);
                 CREATE TABLE tag (customer_id bigint, tags text)"""

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import jakarta.persistence.EntityManager;
+import java.lang.ref.Reference;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,15 +18,14 @@ import org.h2.tools.TriggerAdapter;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** The entities that the calling thread does not manage. */
 @Tag("slow")
@@ -165,22 +165,48 @@ class DetachedEntitiesTest extends BankTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void aLargeResultIsCopiedOnlyOnceALockedMethodHasMergedItsType(CapturedOutput output) {
+    void anEntityOfALargeResultIsChecked() {
         elsewhere(factory, other -> other.createNativeQuery(
                         "INSERT INTO Total (owner, week, amount) SELECT -1, X, 0 FROM SYSTEM_RANGE(1, 200)")
                 .executeUpdate());
-        List<Total> totals =
-                view.createQuery("from Total where owner = -1", Total.class).getResultList();
-        assertThat(totals).noneMatch(DetachedEntities::wasLoaded);
-        save(totals.get(0));
-        save(totals.get(1));
-        assertThat(output.getAll()).containsOnlyOnce("Total is saved unchecked");
         Total last = view.createQuery("from Total where owner = -1", Total.class)
                 .getResultList()
                 .get(199);
         elsewhere(factory, other -> other.find(Total.class, new TotalId(-1, last.week)).amount++);
         assertThatThrownBy(() -> save(last)).hasMessageContaining("newer 'amount'");
+    }
+
+    @Test
+    void aValueThatTheJvmHasClearedIsSavedOnlyIfItEqualsTheStoredOne() {
+        Account account = read();
+        Runnable clear = () -> {
+            Object origin = ReflectionTestUtils.invokeMethod(DetachedEntities.class, "originOf", account);
+            RowState row = ReflectionTestUtils.invokeMethod(origin, "committed");
+            assertThat((Object[]) ReflectionTestUtils.getField(row, "others"))
+                    .filteredOn(Reference.class::isInstance)
+                    .isNotEmpty()
+                    .allSatisfy(soft -> ((Reference<?>) soft).clear());
+        };
+        clear.run();
+        save(account);
+        clear.run();
+        otherHolder(other -> other.settings.language = "no");
+        assertThatThrownBy(() -> save(account)).hasMessageContaining("newer 'settings'");
+    }
+
+    /** H2 does not tell who has written a row. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClaimIsRecognizedByItsConstant(boolean isCancelled) {
+        Account account = read();
+        view.clear();
+        outer.executeWithoutResult(status ->
+                view.createQuery("update Account set name = 'claimed'").executeUpdate());
+        otherHolder(other -> other.name = isCancelled ? "cancelled" : other.name);
+        account.name = "done";
+        assertThat(catchThrowable(() -> save(account)) instanceof OptimisticLockingFailureException)
+                .isEqualTo(isCancelled);
+        assertStored(stored -> stored.name, isCancelled ? "cancelled" : "done");
     }
 
     private Bond newBond() {

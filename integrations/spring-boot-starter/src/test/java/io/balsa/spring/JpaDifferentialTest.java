@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -257,13 +258,36 @@ class JpaDifferentialTest extends BillingTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aLockChangesNoResultAndLosesNoUpdate(NarrowedBy narrowedBy) {
+        check(narrowedBy, program -> true);
+    }
+
+    /** An eighth of the table, in which each pair of values still occurs. */
+    @ParameterizedTest
+    @EnumSource
+    @SuppressWarnings("EnumOrdinal")
+    void theSameHoldsForEachPairOfValues(NarrowedBy narrowedBy) {
+        check(
+                narrowedBy,
+                program -> (narrowedBy.ordinal()
+                                        + program.then.ordinal()
+                                        + program.loadedBy.ordinal()
+                                        + 2 * program.transaction.ordinal())
+                                % 8
+                        == 0);
+    }
+
+    private static void check(NarrowedBy narrowedBy, Predicate<Program> isIncluded) {
         createDatabase(narrowedBy);
         List<String> faults = new ArrayList<>();
         for (LoadedBy loadedBy : LoadedBy.values()) {
             for (Transaction transaction : Transaction.values()) {
                 for (Then then : Then.values()) {
                     Program program = new Program(loadedBy, narrowedBy, transaction, then);
+                    if (!isIncluded.test(program)) {
+                        continue;
+                    }
                     Outcome expected = program.run(unlocked, () -> {});
                     assertThat(expected.result).as("%s", program).isNotNull();
                     Outcome alone = program.run(locked, () -> {});

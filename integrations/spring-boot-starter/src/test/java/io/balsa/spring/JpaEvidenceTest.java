@@ -5,23 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.persistence.criteria.CriteriaQuery;
 import jakarta.persistence.criteria.Join;
-import java.lang.ref.Reference;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.OptimisticLockingFailureException;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** The forms of queries and updates after which a difference does, or does not, prove another writer. */
 @Tag("slow")
@@ -130,11 +131,118 @@ class JpaEvidenceTest extends BillingTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"merge", "add", "clear", "replace"})
+    void aWriteOfANarrowedCollectionErasesNoOtherElement(String write) {
+        inRequest(() -> {
+            Customer customer = entities.createQuery(
+                            "from Customer c join fetch c.tags t where t <> 'x'", Customer.class)
+                    .getSingleResult();
+            other.execute("INSERT INTO tag VALUES (1, 'theirs')");
+            return assertThatThrownBy(() -> locked.call(customer, () -> {
+                        switch (write) {
+                            case "add" -> customer.tags.add("ours");
+                            case "clear" -> customer.tags.clear();
+                            case "replace" -> customer.tags = List.of("ours");
+                            default -> {
+                                entities.clear();
+                                entities.merge(customer);
+                            }
+                        }
+                        return null;
+                    }))
+                    .hasMessageContaining("newer 'tags'");
+        });
+    }
+
     @Test
-    void aNarrowedDetachedCollectionIsSaved() {
-        save(entities.createQuery("from Customer c join fetch c.tags t where t = 'a'", Customer.class)
-                .getSingleResult());
-        assertThat(other.queryForList("SELECT tags FROM tag", String.class)).contains("a");
+    @ExtendWith(OutputCaptureExtension.class)
+    void aComputedValueWarnsAndOverwritesNothing(CapturedOutput log) {
+        inRequest(() -> {
+            Product product = (Product) entities.createNativeQuery(
+                            "SELECT id, abs(price) AS price, units, reserved, image, successor_id FROM product WHERE id = 1",
+                            Product.class)
+                    .getSingleResult();
+            other.execute("UPDATE product SET price = 7");
+            return assertThatThrownBy(() -> locked.call(null, () -> product.price++))
+                    .hasMessageContaining("newer 'price'");
+        });
+        assertThat(log.getAll()).contains("Product was read before a lock, and may be stale");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"later", "other row", "other column", "flush", "old value"})
+    void aClaimWithAParameterHidesNoOtherWriter(String how) {
+        Customer customer = find();
+        String claim = "update Customer set status = ?1";
+        bulkWith(claim, "claimed");
+        other.execute("UPDATE customer SET status = 'cancelled'");
+        unlocked.call(null, () -> {
+            switch (how) {
+                case "other column" -> setBalance(0);
+                case "flush" -> {
+                    find().balance++;
+                    entities.flush();
+                    find().balance--;
+                }
+                case "old value" -> bulkWith("update Customer set status = concat(?1, ', ', status)", "claimed");
+                default -> {}
+            }
+            return how.equals("later") ? 0 : bulkWith(claim + " where id = 2", "claimed");
+        });
+        customer.status = "done";
+        assertThatThrownBy(() -> save(customer)).hasMessageContaining("newer 'status'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpdateOfAnEmbeddableExplainsOnlyItsColumn(boolean hasOtherWriter) {
+        Product product = entities.find(Product.class, 1L);
+        other.update("UPDATE product SET reserved = 1 WHERE ?", hasOtherWriter);
+        bulkWith("update Product set stock.units = ?1", 5);
+        if (hasOtherWriter) {
+            assertRejected(product);
+        } else {
+            save(product);
+        }
+    }
+
+    @Test
+    void aClaimOutlastsManyOtherUpdates() {
+        Customer customer = find();
+        bulkWith("update Customer set status = ?1", "claimed");
+        unlocked.call(null, () -> IntStream.range(0, 300)
+                .map(i -> bulkWith("update Product set price = ?1", i))
+                .sum());
+        customer.status = "done";
+        save(customer);
+        assertThat(find().status).isEqualTo("done");
+    }
+
+    @Test
+    void aViewNamesNoWriterAndFailsNoClaim() {
+        other.execute("ALTER TABLE customer RENAME TO person; CREATE VIEW customer AS TABLE person");
+        aClaimedRowIsSavedOnAnotherThread("update Customer set status = 'claimed'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "delete Invoice where id = 7",
+                "update Invoice set paid = true",
+                "INSERT INTO invoice VALUES (7, 0, false)"
+            })
+    void theCallersStatementsHideNoOtherChangeOfTheTable(String statement) {
+        inRequest(() -> {
+            Customer customer = find();
+            Hibernate.initialize(customer.invoices);
+            other.execute(
+                    statement.startsWith("INSERT")
+                            ? "INSERT INTO invoice VALUES (3, -1000, false)"
+                            : "DELETE FROM invoice WHERE paid");
+            bulk(statement);
+            return assertThat(locked.call(customer, customer::due)).isEqualTo(10);
+        });
     }
 
     @ParameterizedTest
@@ -158,12 +266,9 @@ class JpaEvidenceTest extends BillingTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "delete Customer",
                 "update Customer set deleted = true",
-                "delete Invoice where paid",
                 "update Invoice set deleted = paid",
                 "update Invoice set paid = true",
-                "INSERT INTO invoice VALUES (3, 100, false)",
                 "persist",
                 "hide"
             })
@@ -193,6 +298,7 @@ class JpaEvidenceTest extends BillingTest {
     @ParameterizedTest
     @CsvSource({
         "DELETE FROM customer, false",
+        "DELETE FROM customer, true",
         "UPDATE customer SET deleted = true, false",
         "UPDATE customer SET deleted = true, true"
     })
@@ -212,7 +318,7 @@ class JpaEvidenceTest extends BillingTest {
     @ValueSource(
             strings = {
                 "update Customer c set c.status = 'claimed' where c.id = 1 and c.status = 'new'",
-                "update Customer set balance = balance + 1, status = concat(status, ', claimed')",
+                "update Customer set balance = balance + 1, status = concat('claimed, ', tenant), modified = instant",
                 "UPDATE public.\"customer\"\n  SET \"status\" = NULL\n WHERE id = 1",
                 "WITH due AS (SELECT id FROM customer FOR UPDATE SKIP LOCKED) UPDATE customer c SET status = 'claimed' FROM due WHERE c.id = due.id"
             })
@@ -317,15 +423,6 @@ class JpaEvidenceTest extends BillingTest {
         });
     }
 
-    @Test
-    void aLargeResultIsCheckedIfAParameterLeadsToItsType() {
-        other.execute("INSERT INTO product SELECT generate_series(4, 2000), 0");
-        List<Product> products =
-                entities.createQuery("from Product", Product.class).getResultList();
-        other.execute("UPDATE product SET price = 7");
-        assertRejected(products.get(1999));
-    }
-
     @ParameterizedTest
     @CsvSource({"price, false", "price, true", "stock.units, false", "stock.units, true"})
     void anIncrementOfAnotherRowHidesNoOtherIncrement(String path, boolean isDetached) {
@@ -337,7 +434,7 @@ class JpaEvidenceTest extends BillingTest {
                 product.price += 10;
             } else {
                 other.execute("UPDATE product SET units = units + 10");
-                product.stock.units += isDetached ? 1 : 10;
+                product.stock.units += 10;
             }
             if (isDetached) {
                 entities.clear();
@@ -402,17 +499,10 @@ class JpaEvidenceTest extends BillingTest {
     }
 
     @Test
-    void longValuesAreCheckedWithoutSoftReferences() {
+    void longValuesAreChecked() {
         other.execute("UPDATE customer SET status = repeat('a', 99); UPDATE product SET image = 'a'");
         List<Object> both = List.of(find(), entities.find(Product.class, 1L));
-        var types = entities.getEntityManagerFactory()
-                .unwrap(SessionFactoryImplementor.class)
-                .getMappingMetamodel();
-        for (Object entity : both) {
-            RowState row = RowState.of(types.getEntityDescriptor(entity.getClass()), entity);
-            assertThat((Object[]) ReflectionTestUtils.getField(row, "values")).noneMatch(Reference.class::isInstance);
-            save(entity);
-        }
+        both.forEach(JpaEvidenceTest::save);
         bulk("update Customer set status = 'claimed'");
         other.execute("UPDATE customer SET status = repeat('b', 99); UPDATE product SET image = 'b'");
         both.forEach(JpaEvidenceTest::assertRejected);

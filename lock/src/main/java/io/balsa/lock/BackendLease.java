@@ -3,6 +3,7 @@ package io.balsa.lock;
 import io.balsa.lock.LeasesByKey.Origin;
 import io.balsa.lock.backend.Holding;
 import io.balsa.lock.backend.LockBackend;
+import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.heap.FullHeap;
@@ -38,10 +39,10 @@ final class BackendLease implements LockLease {
     private static final long NEVER = Long.MAX_VALUE;
 
     private static final String BOND_ENDED = "its session ended";
+    private static final String LAPSED = "it ran out without being renewed in time";
 
     private final LockBackend backend;
     private final LeaseTimer timer;
-    private final boolean autoRenew;
     private final LockMeter meter;
     private final LeasesByKey leases;
     private final Origin origin;
@@ -49,6 +50,13 @@ final class BackendLease implements LockLease {
     private final long beganNanos;
 
     private Holding holding;
+    private volatile boolean autoRenew;
+
+    /** The scope that this lease belongs to, or null. */
+    private LockScope scope;
+
+    /** Whether it expired here although it was being renewed. The cluster may still hold it, since its clock stops in an outage. */
+    private volatile boolean hasLapsed;
 
     /**
      * The TTL that the application requested last, used for automatic renewals. The holding may last longer, because a renewal
@@ -134,6 +142,22 @@ final class BackendLease implements LockLease {
                         + " by its key",
                 key(),
                 place.map(frame -> ", which it acquired in " + frame).orElse(""));
+    }
+
+    /** Makes this lease part of a scope. It renews itself from now on, whatever the options say. */
+    synchronized void joinScope(LockScope owner) {
+        if (state != State.HELD) {
+            return;
+        }
+        scope = owner;
+        if (!autoRenew) {
+            autoRenew = true;
+            watchOver();
+        }
+    }
+
+    synchronized Optional<LockScope> scope() {
+        return Optional.ofNullable(scope);
     }
 
     /** Starts the timer, and listens for the end of the session. */
@@ -322,6 +346,10 @@ final class BackendLease implements LockLease {
     private void sendRelease(CompletableFuture<Boolean> result) {
         boolean again;
         leases.releasing(this, result);
+        if (hasLapsed) {
+            hasLapsed = false;
+            releaseInBackground();
+        }
         synchronized (this) {
             again = state == State.RELEASED;
             if (state == State.LOST || (again && !isAbandoned && !releasing.isCompletedExceptionally())) {
@@ -329,6 +357,7 @@ final class BackendLease implements LockLease {
                 return;
             }
             state = State.RELEASED;
+            scope = null;
             listeners.clear();
             if (!renewsUntilReleased()) {
                 stopTimer();
@@ -343,11 +372,21 @@ final class BackendLease implements LockLease {
             Futures.begin(() -> backend.release(holding())).whenComplete((released, failure) -> {
                 Futures.complete(result, released, failure);
                 stopTimerUnlessReleasing();
+                if (failure != null && !again && !(Futures.unwrap(failure) instanceof AccessDeniedException)) {
+                    releaseInBackground();
+                }
             });
         } finally {
             if (!again) {
                 ended();
             }
+        }
+    }
+
+    /** The other backends retry a failed release, and release a lapsed holding, by themselves. */
+    private void releaseInBackground() {
+        if (backend instanceof NativeBackend cluster) {
+            cluster.releaseInBackground(holding());
         }
     }
 
@@ -412,7 +451,7 @@ final class BackendLease implements LockLease {
     }
 
     private void onTimer() {
-        if (holding().remainingNanos(timer) <= 0 && lose("it ran out without being renewed in time")) {
+        if (holding().remainingNanos(timer) <= 0 && lose(LAPSED)) {
             backend.lapsed(holding());
         } else if (autoRenew && !isAbandoned) {
             renewByItself();
@@ -473,6 +512,8 @@ final class BackendLease implements LockLease {
             // First: if the heap is full, nothing has changed, and the timer tries again.
             told = List.copyOf(listeners);
             state = State.LOST;
+            scope = null;
+            hasLapsed = autoRenew && reason.equals(LAPSED);
             listeners.clear();
         }
         try {

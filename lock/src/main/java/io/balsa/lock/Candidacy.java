@@ -52,33 +52,38 @@ final class Candidacy implements AutoCloseable {
 
     /** See {@link LeaderElection#campaign}. */
     CompletableFuture<LockLease> campaign() {
-        CompletableFuture<LockLease> leadership = new CompletableFuture<>();
+        LeaseFuture<LockLease> leadership = new LeaseFuture<>(() -> {});
         campaign(leadership);
         return leadership;
     }
 
     // Each continuation passes its failure to the future that it completes.
     @SuppressWarnings("FutureReturnValueIgnored")
-    private void campaign(CompletableFuture<LockLease> leadership) {
-        if (leadership.isDone()) {
+    private void campaign(LeaseFuture<LockLease> leadership) {
+        if (leadership.isComplete()) {
             return;
         }
         // Fails if the locks were closed meanwhile.
         CompletableFuture<Optional<LockLease>> asked =
                 Futures.begin(() -> locks.tryAcquireAsync(election, ttl, FOR_EVER));
-        leadership.whenComplete((lease, failure) -> asked.cancel(false));
+        leadership.onDone(() -> asked.cancel(false));
         asked.whenComplete((lease, failure) -> {
             if (failure != null) {
                 failed(leadership, Futures.unwrap(failure));
             } else if (lease.isEmpty()) {
                 campaign(leadership);
-            } else if (!leadership.complete(lease.get())) {
-                lease.get().releaseAsync();
+            } else {
+                Runnable deliver = () -> {
+                    if (!leadership.complete(lease.get())) {
+                        lease.get().releaseAsync();
+                    }
+                };
+                leadership.offer(election, deliver, lease.get()::releaseAsync, () -> campaign(leadership));
             }
         });
     }
 
-    private void failed(CompletableFuture<LockLease> leadership, Throwable failure) {
+    private void failed(LeaseFuture<LockLease> leadership, Throwable failure) {
         boolean mayPass = failure instanceof RequestException && !(failure instanceof InvalidRequestException);
         if (closed || !mayPass || session.state() == SessionState.CLOSED) {
             leadership.completeExceptionally(failure);

@@ -1,14 +1,17 @@
 package io.balsa.lock;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Locks that processes share, each named by a key and held as a {@link LockLease}.
  *
- * <p>Two acquisitions of one key exclude each other, even within one process and one object. Release each acquisition by its own
- * {@link LockLease}, best in a {@code try} with resources.
+ * <p>Two acquisitions of one key exclude each other, even within one process and one object. Prefer {@link #withLock}, which holds
+ * a lock exactly as long as its work runs. After {@link #acquire}, close the {@link LockLease} yourself.
  *
  * <p>If the service fails, methods throw {@link io.balsa.raft.client.RequestException}, whose type says whether the request may
  * have taken effect. An invalid request, such as an empty key or a TTL that the service can't keep, is refused by
@@ -21,6 +24,51 @@ import java.util.concurrent.CompletableFuture;
 public interface DistributedLock extends AutoCloseable {
     /** Whether these locks have a feature. The use of a missing feature is refused by {@link UnsupportedCapabilityException}. */
     boolean supports(Capability capability);
+
+    /**
+     * Waits for a lock, runs the work on the calling thread, and releases the lock when the work has returned or thrown.
+     *
+     * <p>The lock has a TTL of 10 s, and is renewed whatever the {@link LockOptions} say. If it is lost, the thread is interrupted. A release
+     * that fails is retried in the background, and does not fail the call. The lock is not reentrant.
+     *
+     * @param wait the longest time to wait; zero does not wait
+     * @return the result of the work
+     * @throws E if the work throws it
+     * @throws LockNotAcquiredException if the lock was not free in time; the work has not run
+     * @throws LockLostException if the lock was lost before the work finished, even if the work ignored the interrupt
+     */
+    default <T, E extends Exception> T withLock(String key, Duration wait, LockedWork<T, E> work) throws E {
+        return withLock(List.of(key), LockTimes.waitAtMost(wait), work);
+    }
+
+    /**
+     * Like {@link #withLock(String, Duration, LockedWork)}, for one or more keys. They are acquired in sorted order, so two calls can't
+     * deadlock. If one is not free in time, the others are released.
+     *
+     * @param keys at least one; their order and duplicates don't matter
+     */
+    default <T, E extends Exception> T withLock(Collection<String> keys, LockTimes times, LockedWork<T, E> work)
+            throws E {
+        return ScopedCalls.call(this, keys, times, work);
+    }
+
+    /**
+     * Like {@link #withLock(String, Duration, LockedWork)}, without blocking. The work starts on a thread of Balsa, and has the lock until the
+     * future that it returns is complete. It learns of a loss from {@link HeldLocks}.
+     *
+     * @return completes after the release, or fails as soon as the lock is lost. Cancelling it or timing it out stops the wait; work that has
+     *     started keeps its lock
+     */
+    default <T> CompletableFuture<T> withLockAsync(
+            String key, Duration wait, LockedWork<? extends CompletionStage<T>, Exception> work) {
+        return withLockAsync(List.of(key), LockTimes.waitAtMost(wait), work);
+    }
+
+    /** Like {@link #withLockAsync(String, Duration, LockedWork)}, with the keys of {@link #withLock(Collection, LockTimes, LockedWork)}. */
+    default <T> CompletableFuture<T> withLockAsync(
+            Collection<String> keys, LockTimes times, LockedWork<? extends CompletionStage<T>, Exception> work) {
+        return ScopedCalls.callAsync(this, keys, times, work);
+    }
 
     /**
      * Acquires a lock if it is free.
@@ -49,7 +97,7 @@ public interface DistributedLock extends AutoCloseable {
 
     /**
      * Like {@link #tryAcquire(String, Duration, Duration)}. Cancel the future to stop waiting. A lock that was granted meanwhile
-     * is released.
+     * is released. So is one that is granted after all dependent stages and calls of {@code get} have timed out or were cancelled.
      */
     CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait);
 

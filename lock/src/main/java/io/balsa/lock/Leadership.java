@@ -1,5 +1,6 @@
 package io.balsa.lock;
 
+import io.balsa.raft.client.WorkInterrupter;
 import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
@@ -18,10 +19,9 @@ final class Leadership extends ForwardingLease {
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
     // Guarded by this.
-    /** The thread that runs the listener's method now, or null. */
-    private Thread worker;
+    /** Interrupts the listener's method; null before its call. */
+    private WorkInterrupter worker;
 
-    private boolean isInterrupted;
     private boolean wasTold;
 
     Leadership(LockLease lease) {
@@ -66,8 +66,7 @@ final class Leadership extends ForwardingLease {
             return false;
         }
         synchronized (this) {
-            if (worker != null && worker != Thread.currentThread()) {
-                isInterrupted = true;
+            if (worker != null && worker.thread() != Thread.currentThread()) {
                 worker.interrupt();
             }
         }
@@ -84,7 +83,7 @@ final class Leadership extends ForwardingLease {
             if (over.isDone() || !lease.isValid()) {
                 return true;
             }
-            worker = Thread.currentThread();
+            worker = WorkInterrupter.begin();
             wasTold = true;
         }
         try {
@@ -98,15 +97,7 @@ final class Leadership extends ForwardingLease {
             LOG.error("resigning in election '{}': the work of the leader failed", key(), failure);
             return false;
         } finally {
-            workEnded();
-        }
-    }
-
-    private synchronized void workEnded() {
-        worker = null;
-        if (isInterrupted) {
-            // Clear the interrupt if the listener has not noticed it: the thread has other tasks.
-            Thread.interrupted();
+            worker.close();
         }
     }
 

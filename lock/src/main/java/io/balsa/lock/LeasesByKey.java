@@ -89,7 +89,7 @@ final class LeasesByKey {
             return caller == null || !caller.isAlive();
         }
 
-        private boolean isUnreleased() {
+        boolean isUnreleased() {
             return lease != null && releasedNanos == null;
         }
     }
@@ -150,6 +150,8 @@ final class LeasesByKey {
      */
     List<BackendLease> add(BackendLease lease, boolean isOver, boolean isExclusive) {
         lease.origin().lease = lease;
+        // A request is granted again if its caller returns after giving up.
+        lease.origin().releasedNanos = null;
         List<BackendLease> superseded = new ArrayList<>();
         held.merge(lease.key(), List.of(lease), (before, added) -> {
             List<BackendLease> all = new ArrayList<>(before);
@@ -253,7 +255,8 @@ final class LeasesByKey {
 
     /** Whether a lease was released within its last TTL. */
     private boolean isRecent(Origin origin) {
-        return clock.nanosSince(origin.releasedNanos) < Durations.toNanos(origin.lease.ttl());
+        Long releasedNanos = origin.releasedNanos;
+        return releasedNanos != null && clock.nanosSince(releasedNanos) < Durations.toNanos(origin.lease.ttl());
     }
 
     private Optional<BackendLease> newest(String key, Predicate<Origin> wanted) {

@@ -124,13 +124,30 @@ public final class LeasingLock implements DistributedLock {
         Optional<StackFrame> place = options.autoRenew() ? callSites.sample(beganNanos) : Optional.empty();
 
         Duration bounded = wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT;
-        CompletableFuture<Optional<Holding>> asked = backend.acquire(key, ttl, bounded);
-        meter.begun();
-        waiting.add(asked);
         CompletableFuture<T> result =
                 isBlocking ? new CompletableFuture<>() : new LeaseFuture<>(() -> leases.gets(key, origin, true));
-        result.whenComplete((value, failure) -> asked.cancel(false));
-        Executor completer = isBlocking ? Runnable::run : timer.callers();
+        request(key, ttl, bounded, beganNanos, origin, place, form, result);
+        return result;
+    }
+
+    private <T> void request(
+            String key,
+            Duration ttl,
+            Duration wait,
+            long beganNanos,
+            Origin origin,
+            Optional<StackFrame> place,
+            Function<Optional<LockLease>, T> form,
+            CompletableFuture<T> result) {
+        CompletableFuture<Optional<Holding>> asked = backend.acquire(key, ttl, wait);
+        meter.begun();
+        waiting.add(asked);
+        if (result instanceof LeaseFuture<T> future) {
+            future.onDone(() -> asked.cancel(false));
+        } else {
+            result.whenComplete((value, failure) -> asked.cancel(false));
+        }
+        Executor completer = result instanceof LeaseFuture ? timer.callers() : Runnable::run;
         asked.handle((holding, failure) -> {
                     waiting.remove(asked);
                     count(holding, failure, beganNanos);
@@ -144,18 +161,34 @@ public final class LeasingLock implements DistributedLock {
                     return form.apply(lease);
                 })
                 .whenComplete((value, failure) -> completer.execute(() -> {
-                    if (!isBlocking) {
+                    if (failure != null || !(result instanceof LeaseFuture<T> future) || !origin.isUnreleased()) {
+                        complete(result, value, failure, origin);
+                        return;
+                    }
+                    Runnable deliver = () -> {
                         leases.gets(key, origin, false);
-                    }
-                    // A full heap may have failed the call after the lease had begun.
-                    if (!Futures.complete(result, value, failure) || failure != null) {
-                        origin.release();
-                    }
+                        complete(result, value, null, origin);
+                    };
+                    future.offer(key, deliver, origin::release, () -> {
+                        try {
+                            check(key);
+                            Duration left = LockFutures.left(wait, timer.nanosSince(beganNanos));
+                            request(key, ttl, left, timer.nanoTime(), origin, place, form, result);
+                        } catch (RuntimeException rejected) {
+                            result.completeExceptionally(rejected);
+                        }
+                    });
                 }));
         if (closed) {
             asked.cancel(false);
         }
-        return result;
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, T value, Throwable failure, Origin origin) {
+        // A full heap may have failed the call after the lease had begun.
+        if (!Futures.complete(result, value, failure) || failure != null) {
+            origin.release();
+        }
     }
 
     private void count(Optional<Holding> holding, Throwable failure, long beganNanos) {
@@ -278,6 +311,8 @@ public final class LeasingLock implements DistributedLock {
         closed = true;
         SelfWaits.remove(this);
         List.copyOf(waiting).forEach(asked -> asked.cancel(false));
+        LockScope.revokeAll(
+                leases.all().stream().flatMap(lease -> lease.scope().stream()).toList());
         leases.all().forEach(BackendLease::beginRelease);
         try {
             // Releases without an answer go on. Locks that can't be released end with their TTL.

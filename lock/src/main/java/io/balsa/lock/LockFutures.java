@@ -14,6 +14,12 @@ final class LockFutures {
 
     private LockFutures() {}
 
+    /** What is left of a wait; never negative. */
+    static Duration left(Duration wait, long elapsedNanos) {
+        Duration left = wait.minusNanos(elapsedNanos);
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
     /** Waits for a grant. An interrupt cancels the request, so that it has no effect. */
     static <T> T joinOrCancel(CompletableFuture<T> future, String what) {
         try {

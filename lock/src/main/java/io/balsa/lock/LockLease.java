@@ -83,7 +83,7 @@ public interface LockLease extends LockProof, AutoCloseable {
 
     /**
      * Releases the lock if it is still held, and waits for the answer, even in an interrupted thread. Throws no exception if the
-     * cluster does not answer. The lock then ends with its TTL.
+     * cluster does not answer. The release is then retried in the background.
      */
     @Override
     void close();

@@ -12,4 +12,8 @@ public final class LockLostException extends RuntimeException {
                 + "' was lost before it was released; another holder may have worked at the same time;"
                 + " let the protected resource refuse older fencing tokens");
     }
+
+    LockLostException(String key, String reason) {
+        super("the lock '" + key + "' was lost before its work had finished: " + reason);
+    }
 }

@@ -80,7 +80,7 @@ final class NativeBackend implements LockBackend {
         result.whenComplete((holding, failure) -> asked.cancel(false));
         asked.thenApply(grant -> grant.map(NativeBackend::holding)).whenComplete((holding, failure) -> {
             if (!Futures.complete(result, holding, failure) && failure == null) {
-                holding.ifPresent(this::release);
+                holding.ifPresent(this::releaseInBackground);
             }
         });
         return result;
@@ -107,6 +107,13 @@ final class NativeBackend implements LockBackend {
     @Override
     public CompletableFuture<Boolean> release(Holding holding) {
         return locks.releaseAsync(LockId.parse(holding.id()));
+    }
+
+    /** Retries a release for as long as the session of the holding lives. */
+    void releaseInBackground(Holding holding) {
+        if (!remaining(holding).isZero()) {
+            locks.releaseInBackground(LockId.parse(holding.id()));
+        }
     }
 
     @Override

@@ -71,13 +71,17 @@ public final class ReentrantMutex implements AutoCloseable {
 
     /** Like {@link #tryAcquire}. Cancel the future to stop waiting. A lock that was granted meanwhile is released. */
     public CompletableFuture<Boolean> tryAcquireAsync(Duration ttl, Duration wait) {
-        CompletableFuture<Boolean> entered = new CompletableFuture<>();
+        LeaseFuture<Boolean> entered = new LeaseFuture<>(() -> {});
         underWay.add(entered);
-        entered.whenComplete((done, failure) -> underWay.remove(entered));
+        entered.onDone(() -> underWay.remove(entered));
         if (closed) {
             entered.completeExceptionally(closedFailure());
         }
-        long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
+        enqueue(ttl, System.nanoTime() + TimeUnit.NANOSECONDS.convert(wait), entered);
+        return entered;
+    }
+
+    private void enqueue(Duration ttl, long deadlineNanos, LeaseFuture<Boolean> entered) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<Void> before;
         synchronized (this) {
@@ -92,18 +96,16 @@ public final class ReentrantMutex implements AutoCloseable {
             // each other.
             before.thenRunAsync(() -> enter(ttl, deadlineNanos, entered, turn), ApplicationThreads.shared());
         }
-        return entered;
     }
 
-    private static void giveUpAt(long deadlineNanos, CompletableFuture<Boolean> entered) {
+    private static void giveUpAt(long deadlineNanos, LeaseFuture<Boolean> entered) {
         Runnable cancel = ApplicationThreads.schedule(
                 Duration.ofNanos(deadlineNanos - System.nanoTime()), () -> entered.complete(false));
-        entered.whenComplete((done, failure) -> cancel.run());
+        entered.onDone(() -> cancel.run());
     }
 
-    private void enter(
-            Duration ttl, long deadlineNanos, CompletableFuture<Boolean> entered, CompletableFuture<Void> turn) {
-        if (entered.isDone()) {
+    private void enter(Duration ttl, long deadlineNanos, LeaseFuture<Boolean> entered, CompletableFuture<Void> turn) {
+        if (entered.isComplete()) {
             turn.complete(null);
             return;
         }
@@ -111,7 +113,7 @@ public final class ReentrantMutex implements AutoCloseable {
         Duration wait = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
         CompletableFuture<Optional<LockLease>> asked =
                 Futures.begin(() -> held == null ? locks.tryAcquireAsync(key, ttl, wait) : extended(held, ttl));
-        entered.whenComplete((done, failure) -> asked.cancel(false));
+        entered.onDone(() -> asked.cancel(false));
         asked.whenComplete((granted, failure) -> {
             boolean isGranted = failure == null && granted.isPresent();
             boolean wasReleased;
@@ -129,10 +131,18 @@ public final class ReentrantMutex implements AutoCloseable {
             }
             // The caller's continuations may acquire the lock again, or block.
             turn.complete(null);
-            boolean isTaken = Futures.complete(entered, isGranted, failure);
-            if (isGranted && !isTaken) {
-                releaseAsync();
+            if (!isGranted) {
+                Futures.complete(entered, false, failure);
+                return;
             }
+            // Fails if the handle was closed meanwhile, which has released the lock.
+            Runnable release = () -> Futures.begin(this::releaseAsync);
+            Runnable deliver = () -> {
+                if (!entered.complete(true)) {
+                    release.run();
+                }
+            };
+            entered.offer(key, deliver, release, () -> enqueue(ttl, deadlineNanos, entered));
         });
     }
 

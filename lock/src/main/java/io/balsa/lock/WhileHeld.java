@@ -1,6 +1,7 @@
 package io.balsa.lock;
 
 import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.WorkInterrupter;
 import io.balsa.statemachine.session.Registration;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs actions that must stop when their lock is lost. After a loss, the action is interrupted or cancelled, and the result says
- * so. The lock is not released at the end, so close its lease.
+ * so. The lock is not released at the end, so close its lease. {@link DistributedLock#withLock} also acquires and releases it.
  */
 public final class WhileHeld {
     private WhileHeld() {}
@@ -26,7 +27,7 @@ public final class WhileHeld {
         if (!lease.isValid()) {
             return new HeldRun.Lost<>(lease.key(), false, Optional.empty(), Optional.empty());
         }
-        Interrupter interrupter = new Interrupter(Thread.currentThread());
+        WorkInterrupter interrupter = WorkInterrupter.begin();
         T value = null;
         Throwable failure = null;
         try (Registration registration = lease.onLost(interrupter::interrupt)) {
@@ -35,7 +36,7 @@ public final class WhileHeld {
         } catch (Exception e) {
             failure = e;
         } finally {
-            interrupter.end();
+            interrupter.close();
         }
         return result(lease, interrupter.hasInterrupted(), value, failure);
     }
@@ -73,38 +74,5 @@ public final class WhileHeld {
             ended.complete(result(lease, false, value, failure == null ? null : Futures.unwrap(failure)));
         });
         return ended;
-    }
-
-    /** Interrupts a thread at most once, and only while its action runs. */
-    private static final class Interrupter {
-        private final Thread thread;
-        private boolean ended;
-        private boolean interrupted;
-
-        Interrupter(Thread thread) {
-            this.thread = thread;
-        }
-
-        synchronized void interrupt() {
-            if (!ended) {
-                interrupted = true;
-                thread.interrupt();
-            }
-        }
-
-        /**
-         * Called on the thread itself. After this it is not interrupted any more, and an interrupt that it did not notice is
-         * cleared.
-         */
-        synchronized void end() {
-            ended = true;
-            if (interrupted) {
-                Thread.interrupted();
-            }
-        }
-
-        synchronized boolean hasInterrupted() {
-            return interrupted;
-        }
     }
 }

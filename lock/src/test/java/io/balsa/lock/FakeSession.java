@@ -34,6 +34,7 @@ final class FakeSession implements Session, Locks {
 
     final List<Renewal> renewals = new ArrayList<>();
     final List<LockId> released = new ArrayList<>();
+    final List<LockId> releasedInBackground = new ArrayList<>();
     final List<CompletableFuture<Boolean>> releases = new ArrayList<>();
     private final LeaseTimer timer;
     private final List<SessionListener> listeners = new ArrayList<>();
@@ -165,6 +166,11 @@ final class FakeSession implements Session, Locks {
         }
         released.add(id);
         return releases.isEmpty() ? CompletableFuture.completedFuture(true) : releases.remove(0);
+    }
+
+    @Override
+    public void releaseInBackground(LockId id) {
+        releasedInBackground.add(id);
     }
 
     @Override

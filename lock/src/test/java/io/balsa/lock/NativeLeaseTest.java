@@ -207,6 +207,7 @@ class NativeLeaseTest {
     void closeThrowsNothing() {
         session.releases.add(CompletableFuture.failedFuture(new NotAppliedException("no leader")));
         acquire(byHand).close();
+        assertThat(session.releasedInBackground).isEqualTo(session.released);
         assertThat(session.released).hasSize(1);
         assertThat(lost).isEmpty();
     }

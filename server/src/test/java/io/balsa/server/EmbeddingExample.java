@@ -1,8 +1,6 @@
 package io.balsa.server;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.lock.LockLease;
-import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
@@ -26,7 +24,6 @@ final class EmbeddingExample {
     private EmbeddingExample() {}
 
     static void embed(String id, Store store, String order, Application application) {
-        Thread worker = Thread.currentThread();
         // The example begins here.
         try (CoordinationNode node = CoordinationNode.builder(
                                 id) // the same code on three machines; only the id differs
@@ -37,12 +34,14 @@ final class EmbeddingExample {
                         .dataDirectory(Path.of("data"))
                         .start();
                 Session session = node.openSession()) { // the first start waits for all three nodes
-            DistributedLock locks = NativeLock.on(session, LockOptions.renewing());
-            try (LockLease lease =
-                    locks.acquire("orders", Duration.ofSeconds(10), Duration.ofSeconds(30))) { // TTL, wait
-                lease.onLost(worker::interrupt);
-                store.write(order, lease.token()); // the store rejects a stale fencing token
-            }
+            DistributedLock locks = NativeLock.on(session);
+            locks.withLock(
+                    "orders",
+                    Duration.ofSeconds(30),
+                    held -> { // waits up to 30 s, renews, and releases
+                        store.write(order, held.token()); // the store rejects a stale fencing token
+                        return order;
+                    });
             application.serve(); // two of the three nodes must keep running
         }
         // The example ends here.

@@ -59,7 +59,8 @@ public interface LockBackend extends AutoCloseable {
     CompletableFuture<Optional<Holding>> renew(Holding holding, Duration ttl);
 
     /**
-     * Releases this holding, and never that of a later holder.
+     * Releases this holding, and never that of a later holder. If the service does not respond, the backend should fail the future and
+     * retry in the background; otherwise the lock stays held until its TTL expires.
      *
      * @return false if it was already over
      */

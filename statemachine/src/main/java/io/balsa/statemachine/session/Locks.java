@@ -69,6 +69,14 @@ public interface Locks {
     /** Like {@link #release}. */
     CompletableFuture<Boolean> releaseAsync(LockId id);
 
+    /**
+     * Releases a lock without waiting. A session retries that through an outage, until it succeeds or the session expires or is closed. The
+     * default implementation makes one attempt.
+     */
+    default void releaseInBackground(LockId id) {
+        CompletableFuture<Boolean> unused = releaseAsync(id);
+    }
+
     /** Reads the holders and waiters of a lock, linearizably. */
     LockInfo show(String name);
 

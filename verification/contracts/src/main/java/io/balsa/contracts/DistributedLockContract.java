@@ -7,14 +7,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.Capability;
 import io.balsa.lock.DistributedLock;
+import io.balsa.lock.HeldLocks;
 import io.balsa.lock.HeldRun;
 import io.balsa.lock.LockLease;
+import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.lock.LockOptions;
+import io.balsa.lock.LockTimes;
 import io.balsa.lock.UnsupportedCapabilityException;
 import io.balsa.lock.WhileHeld;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RequestException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +51,9 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
     private static final Duration STEADY = Duration.ofSeconds(6);
 
     private static final Duration LONG = Duration.ofMinutes(1);
+    /** Its TTL outlasts every wait, so a lock that becomes free was released. */
+    private static final LockTimes SCOPED = LockTimes.waitAtMost(PATIENCE).withTtl(PATIENCE.multipliedBy(2));
+
     private static final int CONTENDERS = 16;
     private static final int ROUNDS = 8;
     private static final int MANY = 1_000;
@@ -252,6 +259,92 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
             assertThat(lost.started()).isTrue();
             assertThat(lost.failure().orElseThrow()).isInstanceOf(InterruptedException.class);
         });
+    }
+
+    @Test
+    void withLockHoldsAllKeysUntilTheWorkHasThrown() {
+        List<String> keys = List.of(name + "-b", name, name);
+        IOException failure = new IOException("of the work");
+        assertThatThrownBy(() -> one.withLock(keys, SCOPED, held -> {
+                    assertThat(keys)
+                            .allMatch(two::isLocked)
+                            .allMatch(key -> held.lease(key).key().equals(key));
+                    throw failure;
+                }))
+                .isSameAs(failure);
+        assertThat(keys).noneMatch(two::isLocked);
+    }
+
+    @Test
+    void withLockKeepsNoKeyIfOneIsNotFree() {
+        try (LockLease taken = two.acquire(name + "-b", LONG)) {
+            List<String> keys = List.of(taken.key(), name);
+            LockTimes noWait = LockTimes.waitAtMost(Duration.ZERO).withTtl(LONG);
+            assertThatThrownBy(() -> one.withLock(keys, noWait, held -> "ran"))
+                    .isInstanceOf(LockNotAcquiredException.class)
+                    .hasMessageContaining(taken.key());
+            assertThat(two.isLocked(name)).isFalse();
+            assertThatThrownBy(() -> get(one.withLockAsync(keys, noWait, CompletableFuture::completedFuture)))
+                    .hasCauseInstanceOf(LockNotAcquiredException.class);
+            assertThat(two.isLocked(name)).isFalse();
+        }
+    }
+
+    @Test
+    void withLockTakesKeysInOppositeOrdersWithoutDeadlock() throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            Future<Boolean> other = two.withLockAsync(
+                    List.of(name + "-b", name), SCOPED, held -> CompletableFuture.completedFuture(held.isValid()));
+            boolean wasHeld = one.withLock(List.of(name, name + "-b"), SCOPED, HeldLocks::isValid);
+            assertThat(wasHeld && get(other)).isTrue();
+        }
+    }
+
+    @Test
+    void withLockRenewsUntilTheWorkHasFinishedAlthoughItsCallerGaveUp() throws Exception {
+        CompletableFuture<HeldLocks> started = new CompletableFuture<>();
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> call = one.withLockAsync(List.of(name), SCOPED.withTtl(STEADY), held -> {
+            started.complete(held);
+            return work;
+        });
+        HeldLocks held = get(started);
+        call.cancel(true);
+        await().atMost(PATIENCE).until(() -> one.metrics().renewals() > 0);
+        assertThat(held.isValid()).isTrue();
+        assertThat(two.tryAcquire(name, LONG)).isEmpty();
+        work.complete("done");
+        assertThat(two.acquire(name, LONG, PATIENCE).release()).isTrue();
+    }
+
+    @Test
+    void withLockInterruptsWorkAtItsMaximumHoldTime() {
+        assertThatThrownBy(() -> one.withLock(
+                        List.of(name),
+                        SCOPED.holdAtMost(Duration.ofMillis(50)),
+                        held -> get(new CompletableFuture<>())))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("maximum hold time");
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(two.acquire(name, LONG, PATIENCE).release()).isTrue();
+    }
+
+    /** Whether the client retries a failed release by itself. If not, the suite skips the test of that. */
+    protected boolean retriesReleases() {
+        return false;
+    }
+
+    @Test
+    @Tag("full")
+    void withLockReleasesAfterAnOutage() {
+        assumeThat(retriesReleases()).isTrue();
+        String result = one.withLock(List.of(name), SCOPED, held -> {
+            tested.cut(one);
+            return "done";
+        });
+        tested.restore(one);
+        assertThat(result).isEqualTo("done");
+        assertThat(two.acquire(name, LONG, PATIENCE).release()).isTrue();
     }
 
     @Test

@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class NativeLockContractTest extends DistributedLockContract {
     @Override
+    protected boolean retriesReleases() {
+        return true;
+    }
+
+    @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {
         NativeServers servers = new NativeServers(directory);
         return new TcpService<>(servers, (address, options) -> NativeLock.on(servers.connect(address), options));

@@ -18,6 +18,11 @@ class ZooKeeperLockContractTest extends DistributedLockContract {
 
     /** A session's confirmations queue behind its requests, and this session is short. */
     @Override
+    protected boolean retriesReleases() {
+        return true;
+    }
+
+    @Override
     int burst() {
         return 100;
     }

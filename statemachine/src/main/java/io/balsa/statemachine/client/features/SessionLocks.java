@@ -113,6 +113,14 @@ public final class SessionLocks implements Locks {
         return deliver(engine.commands().submit(releaseOperation(id)), outcome -> released(id, outcome));
     }
 
+    @Override
+    public void releaseInBackground(LockId id) {
+        Operation release = releaseOperation(id);
+        if (!engine.state().isFinal() && release.refusal().isEmpty()) {
+            engine.commands().insist(release);
+        }
+    }
+
     private static Operation releaseOperation(LockId id) {
         ReleaseLock command = ReleaseLock.newBuilder()
                 .setName(id.name())

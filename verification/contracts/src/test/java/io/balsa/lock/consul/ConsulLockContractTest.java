@@ -18,6 +18,11 @@ class ConsulLockContractTest extends DistributedLockContract {
 
     /** Consul ends a session after up to two TTLs, and the lock delay follows. So it takes shorter TTLs here than usual. */
     @Override
+    protected boolean retriesReleases() {
+        return true;
+    }
+
+    @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {
         return new TcpService<>(
                 RunningServers.of(new ConsulServer(directory, "session_ttl_min = \"" + TTL.toSeconds() + "s\"")),

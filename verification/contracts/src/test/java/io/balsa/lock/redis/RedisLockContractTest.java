@@ -10,6 +10,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class RedisLockContractTest extends DistributedLockContract {
     @Override
+    protected boolean retriesReleases() {
+        return true;
+    }
+
+    @Override
     protected TestedService<DistributedLock, LockOptions> start(Path directory) {
         return RedisServers.service(directory, 1);
     }

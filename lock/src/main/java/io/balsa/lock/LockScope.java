@@ -1,0 +1,301 @@
+package io.balsa.lock;
+
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.Durations;
+import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.Uninterrupted;
+import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.DaemonThreads;
+import io.balsa.statemachine.session.LockId;
+import io.balsa.statemachine.session.Registration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The locks of one piece of work, renewed until the scope is closed. Applications call {@link DistributedLock#withLock}. This class is for
+ * frameworks whose work does not fit in one call, such as a method whose lock must last until its caller's transaction commits.
+ *
+ * <p>All scopes acquire their keys in the natural order of strings, so no two of them wait for each other. Thread-safe.
+ */
+// The backends retry a release that fails.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class LockScope implements HeldLocks, AutoCloseable {
+    private static final Log LOG = Log.of(LockScope.class);
+
+    /** How long work has to stop before its locks are taken away. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    private final List<String> keys;
+    private final LockTimes times;
+    private final long beganNanos = System.nanoTime();
+    private final List<ScopedLease> leases = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Guarded by this. */
+    private final List<Runnable> listeners = new ArrayList<>();
+
+    /** Why this process takes the locks away from the work, or null. */
+    private volatile String revocation;
+
+    LockScope(Collection<String> keys, LockTimes times) {
+        this.keys = keys.stream()
+                .map(key -> Objects.requireNonNull(key, "key"))
+                .distinct()
+                .sorted()
+                .toList();
+        this.times = Objects.requireNonNull(times, "times");
+        if (this.keys.isEmpty()) {
+            throw new IllegalArgumentException("there is no key to lock; name at least one, or skip the call");
+        }
+    }
+
+    /**
+     * Waits for all keys. If that fails, it holds none of them.
+     *
+     * @throws LockNotAcquiredException if a key was not free in time
+     * @throws IllegalArgumentException if there is no key
+     */
+    public static LockScope acquire(DistributedLock locks, Collection<String> keys, LockTimes times) {
+        LockScope scope = new LockScope(keys, times);
+        try {
+            for (String key : scope.keys) {
+                scope.add(locks.acquire(key, times.ttl(), scope.waitLeft()));
+            }
+            return scope;
+        } catch (RuntimeException | Error failure) {
+            scope.close();
+            throw failure;
+        }
+    }
+
+    /**
+     * Acquires the missing keys. The caller closes the scope once the result is complete, also after a failure.
+     *
+     * @param caller its completion cancels the wait
+     */
+    CompletableFuture<Void> acquireAsync(DistributedLock locks, CompletableFuture<?> caller) {
+        if (leases.size() == keys.size() || caller.isDone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String key = keys.get(leases.size());
+        CompletableFuture<Optional<LockLease>> request =
+                Futures.begin(() -> locks.tryAcquireAsync(key, times.ttl(), waitLeft()));
+        caller.whenComplete((value, failure) -> request.cancel(false));
+        return request.thenAccept(
+                        lease -> add(lease.orElseThrow(() -> new LockNotAcquiredException(key, times.maxWait()))))
+                .thenComposeAsync(added -> acquireAsync(locks, caller), ApplicationThreads.shared());
+    }
+
+    private Duration waitLeft() {
+        return leases.isEmpty() ? times.maxWait() : LockFutures.left(times.maxWait(), System.nanoTime() - beganNanos);
+    }
+
+    private void add(LockLease lease) {
+        leases.add(new ScopedLease(lease));
+        if ((lease instanceof ForwardingLease handle ? handle.lease : lease) instanceof BackendLease own) {
+            own.joinScope(this);
+        } else {
+            renewLater(lease, times.ttl().dividedBy(3).minus(lease.renewed()));
+        }
+        if (leases.size() == keys.size() && times.maxHold().isPresent()) {
+            Runnable cancel = ApplicationThreads.schedule(times.maxHold().get(), this::overrun);
+            closed.thenRun(cancel);
+        }
+    }
+
+    /** Renews the lease of another implementation, at the pace of {@link BackendLease}. */
+    private void renewLater(LockLease lease, Duration delay) {
+        ApplicationThreads.schedule(delay.isNegative() ? Duration.ZERO : delay, () -> {
+            if (!closed.isDone() && lease.isValid()) {
+                Futures.begin(() -> lease.renewAsync(times.ttl()))
+                        .whenComplete((isHeld, failure) ->
+                                renewLater(lease, times.ttl().dividedBy(failure == null ? 3 : 12)));
+            }
+        });
+    }
+
+    private void overrun() {
+        String reason =
+                "the maximum hold time of " + Durations.toMillis(times.maxHold().orElseThrow())
+                        + " ms has passed; raise holdAtMost if the work is only slow";
+        ApplicationThreads.schedule(STOP_TIMEOUT, this::closeAsync);
+        revoke(reason);
+    }
+
+    /** Notifies the work of scopes whose {@link DistributedLock} is being closed, and gives it a moment to stop. */
+    static void revokeAll(List<LockScope> scopes) {
+        scopes.forEach(scope -> scope.revoke("its DistributedLock was closed; let the work finish first"));
+        Uninterrupted.await(
+                CompletableFuture.allOf(
+                        scopes.stream().map(scope -> scope.closed).toArray(CompletableFuture[]::new)),
+                STOP_TIMEOUT.toNanos());
+    }
+
+    private synchronized void revoke(String reason) {
+        if (revocation == null && !closed.isDone()) {
+            revocation = reason;
+            LOG.warn("the work under lock '{}' must stop: {}", keys.get(0), reason);
+            listeners.forEach(LockScope::notifyOnOwnThread);
+        }
+    }
+
+    /** The work that must stop may be blocking the shared threads. */
+    private static void notifyOnOwnThread(Runnable listener) {
+        DaemonThreads.create("balsa-lock-lost", listener).start();
+    }
+
+    @Override
+    public long token() {
+        if (keys.size() > 1) {
+            throw new IllegalStateException("each of the keys " + keys + " has its own token; call lease(key).token()");
+        }
+        return leases.get(0).token();
+    }
+
+    @Override
+    public LockLease lease(String key) {
+        int index = keys.indexOf(key);
+        if (index < 0) {
+            throw new IllegalArgumentException("'" + key + "' is not one of the locked keys, " + keys);
+        }
+        return leases.get(index);
+    }
+
+    /** The leases in the order of their keys. */
+    List<? extends LockLease> leases() {
+        return leases;
+    }
+
+    /** One lease that is lost as soon as any of them is. */
+    LockLease asOneLease() {
+        return new ForwardingLease(leases.get(0)) {
+            @Override
+            public boolean isValid() {
+                return LockScope.this.isValid();
+            }
+
+            @Override
+            public Registration onLost(Runnable listener) {
+                return LockScope.this.onLost(listener);
+            }
+        };
+    }
+
+    @Override
+    public boolean isValid() {
+        return leases.stream().allMatch(LockLease::isValid);
+    }
+
+    @Override
+    public Registration onLost(Runnable listener) {
+        return onLossOf(leases, listener);
+    }
+
+    private Registration onLossOf(List<ScopedLease> watched, Runnable listener) {
+        AtomicBoolean isCalled = new AtomicBoolean();
+        Runnable once = () -> {
+            if (!isCalled.getAndSet(true)) {
+                listener.run();
+            }
+        };
+        synchronized (this) {
+            if (revocation != null) {
+                notifyOnOwnThread(once);
+                return () -> {};
+            }
+            listeners.add(once);
+        }
+        List<Registration> registrations =
+                watched.stream().map(each -> each.lease.onLost(once)).toList();
+        return () -> {
+            registrations.forEach(Registration::close);
+            synchronized (this) {
+                listeners.remove(once);
+            }
+        };
+    }
+
+    /** @param failure of the work, most likely a consequence of the loss */
+    LockLostException lost(Optional<Throwable> failure) {
+        String key = leases.stream()
+                .filter(lease -> !lease.isValid())
+                .map(LockLease::key)
+                .findFirst()
+                .orElse(keys.get(0));
+        LockLostException lost =
+                revocation == null ? new LockLostException(key) : new LockLostException(key, revocation);
+        failure.ifPresent(lost::addSuppressed);
+        return lost;
+    }
+
+    /** Like {@link #close}. The future always completes normally. */
+    public CompletableFuture<Void> closeAsync() {
+        if (!closed.complete(null)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.allOf(leases.stream()
+                .map(lease -> Futures.begin(lease::releaseAsync).exceptionally(failure -> {
+                    LOG.warn(
+                            "lock '{}' is not released yet: {}",
+                            lease.key(),
+                            Futures.unwrap(failure).getMessage());
+                    return false;
+                }))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Releases all locks, as {@link LockLease#close} does. */
+    @Override
+    public void close() {
+        if (leases.size() != 1) {
+            // Together, so that the timeouts of an outage don't add up.
+            closeAsync().join();
+        } else if (closed.complete(null)) {
+            leases.get(0).close();
+        }
+    }
+
+    /** A lease for which the revocation of its scope is a loss. */
+    private final class ScopedLease extends ForwardingLease {
+        ScopedLease(LockLease lease) {
+            super(lease);
+        }
+
+        @Override
+        public LockId lockId() {
+            return lease.lockId();
+        }
+
+        @Override
+        public boolean isValid() {
+            return revocation == null && lease.isValid();
+        }
+
+        @Override
+        public Duration remaining() {
+            return revocation == null ? lease.remaining() : Duration.ZERO;
+        }
+
+        @Override
+        public boolean renew(Duration ttl) {
+            return revocation == null && lease.renew(ttl);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> renewAsync(Duration ttl) {
+            return revocation == null ? lease.renewAsync(ttl) : CompletableFuture.completedFuture(false);
+        }
+
+        @Override
+        public Registration onLost(Runnable listener) {
+            return onLossOf(List.of(this), listener);
+        }
+    }
+}

@@ -9,6 +9,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -84,6 +85,11 @@ class AnnotationConfiguration {
                 GuardPostProcessor<LeaderGuard> balsaLeaderPostProcessor) {
             return new EntityChecks(beans, balsaLockPostProcessor, balsaLeaderPostProcessor);
         }
+    }
+
+    @Bean
+    AwaitedJobs balsaAwaitedJobs(ConfigurableApplicationContext context, LockedCalls calls, Elections elections) {
+        return new AwaitedJobs(context, calls, elections);
     }
 
     @Bean

@@ -29,7 +29,7 @@ import java.lang.annotation.Target;
  *       Cancelling the caller's future ends the wait; work that has begun keeps its lock. With {@code @Async}, or within the
  *       caller's transaction, the method waits and runs on the calling thread.
  *   <li>With a {@code Mono}, a {@code Flux} or a Kotlin suspend function, each subscription acquires the lock without blocking, and then calls
- *       the method. {@link ReactiveCurrentLock#lease} has the token. Cancellation releases the lock, and a lost lock cancels the work.
+ *       the method. {@link ReactiveCurrentLock#lease} has the token. Cancellation releases the lock, after a coroutine has finished, and a lost lock cancels the work.
  *       A subscriber that has no demand for a {@link #ttl} loses the lock.
  *   <li>Other results whose work goes on after the call, such as a {@code Stream}, fail the start.
  *   <li>A run of a {@link org.springframework.scheduling.annotation.Scheduled} method is left out while the cluster does not answer, with
@@ -55,7 +55,20 @@ public @interface BalsaLock {
      * The key of the lock. Expressions of Spring stand in <code>#{…}</code>, and see the parameters of the method: {@code #id}, or
      * {@code #p0} for the first one. Placeholders of the configuration stand in <code>${…}</code>.
      */
-    String value();
+    String value() default "";
+
+    /**
+     * Several keys, in place of {@link #value} and with its syntax. An expression whose value is a collection or an array gives one key per
+     * element, as in <code>account-#{#ids}</code>; a call without any key throws {@link IllegalArgumentException}. The keys are acquired in sorted
+     * order, so two calls can't deadlock. {@link CurrentLock#lease(String)} has the token of each.
+     */
+    String[] keys() default {};
+
+    /**
+     * The maximum hold time, such as {@code 5m}; none by default. The lock then counts as lost, and is released when the method has stopped, or
+     * after one more second. It does not apply to a key that the call reenters.
+     */
+    String holdAtMost() default "";
 
     /**
      * How long to wait for the lock, such as {@code 15s}; {@code 0s} does not wait. A wait that is longer than the {@link #ttl} outlasts

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.lock.LockLease;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -39,14 +40,18 @@ final class CallersTransaction implements TransactionSynchronization {
         CallersTransaction transaction = new CallersTransaction(held);
         TransactionSynchronizationManager.registerSynchronization(transaction);
         held.keepFor(transaction.end);
-        transaction.forget();
-        TransactionSynchronizationManager.bindResource(key, held);
+        for (LockLease lease : held.leases()) {
+            if (find(lease.key()).isEmpty()) {
+                TransactionSynchronizationManager.unbindResourceIfPossible(new Key(lease.key()));
+                TransactionSynchronizationManager.bindResource(new Key(lease.key()), held);
+            }
+        }
     }
 
     /** The lock of this key, if a transaction of the calling thread keeps it. */
     static Optional<Held> find(String key) {
         return Optional.ofNullable((Held) TransactionSynchronizationManager.getResource(new Key(key)))
-                .filter(held -> held.lease().isValid());
+                .filter(held -> held.holds(key));
     }
 
     /** The innermost lock of the calling thread, or else one that its transaction keeps, or null. */
@@ -62,8 +67,13 @@ final class CallersTransaction implements TransactionSynchronization {
     }
 
     private void forget() {
-        TransactionSynchronizationManager.unbindResourceIfPossible(
-                new Key(held.lease().key()));
+        // A nested transaction may have reentered keys that the outer one still keeps.
+        for (LockLease lease : held.leases()) {
+            Key key = new Key(lease.key());
+            if (TransactionSynchronizationManager.getResource(key) == held) {
+                TransactionSynchronizationManager.unbindResource(key);
+            }
+        }
     }
 
     /** Rolls the transaction back if the lock is lost. */

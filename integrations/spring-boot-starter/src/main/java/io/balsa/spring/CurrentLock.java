@@ -23,7 +23,7 @@ public final class CurrentLock {
      * The lease of the innermost method with {@link BalsaLock} or {@link LeaderOnly} that the calling thread runs. Its token is larger
      * than the tokens of all earlier holders, so the protected resource can refuse those. Do not close the lease. It is closed when the
      * method ends. Continuations of a future and operators of a publisher may run on other threads: call this method before them, or use
-     * {@link ReactiveCurrentLock}.
+     * {@link ReactiveCurrentLock}. With several keys, it is the lease of the first in sorted order.
      *
      * @throws IllegalStateException if the thread is in no such method
      */
@@ -37,6 +37,27 @@ public final class CurrentLock {
         return held.element().lease();
     }
 
+    /**
+     * Like {@link #lease()}, for one of the {@link BalsaLock#keys} of this method or its callers.
+     *
+     * @throws IllegalStateException if the thread does not run under this key
+     */
+    public static LockLease lease(String key) {
+        return leaseAmong(all(), key);
+    }
+
+    static LockLease leaseAmong(List<Held> locks, String key) {
+        return locks.stream()
+                .flatMap(held -> held.leaseOf(key).stream())
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException("this code does not run under the lock '" + key + "'; its keys are "
+                                + locks.stream()
+                                        .flatMap(held -> held.leases().stream())
+                                        .map(LockLease::key)
+                                        .toList()));
+    }
+
     /** The lock of this key, if the calling thread runs under it, or its transaction keeps it. */
     static Optional<Held> find(String key) {
         Optional<Held> running = find(key, all());
@@ -45,9 +66,7 @@ public final class CurrentLock {
 
     /** The lock of this key among those of a caller. */
     static Optional<Held> find(String key, List<Held> outer) {
-        return outer.stream()
-                .filter(held -> held.lease().key().equals(key) && held.lease().isValid())
-                .findFirst();
+        return outer.stream().filter(held -> held.holds(key)).findFirst();
     }
 
     /** The locks and leaderships of the calling thread, innermost first. Some may have ended. */

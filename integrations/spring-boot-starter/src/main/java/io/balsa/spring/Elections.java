@@ -5,7 +5,9 @@ import io.balsa.statemachine.session.Registration;
 import io.balsa.statemachine.session.Session;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
@@ -41,6 +43,15 @@ final class Elections implements SmartLifecycle, DisposableBean {
             }
             return election;
         });
+    }
+
+    /** The threads that work as the leader of an election. */
+    synchronized List<Thread> threads() {
+        return elections.values().stream()
+                .map(Election::term)
+                .filter(Objects::nonNull)
+                .flatMap(term -> term.threads().stream())
+                .toList();
     }
 
     private void campaign(Election election) {

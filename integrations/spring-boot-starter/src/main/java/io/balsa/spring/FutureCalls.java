@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLostException;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.statemachine.session.Registration;
@@ -73,14 +72,13 @@ final class FutureCalls {
      * it, which would then run beside the next holder. When the lock is lost, the work is cancelled, if that is possible.
      */
     static void follow(CompletionStage<?> work, Permit permit, CompletableFuture<Object> result) {
-        String key = permit.held().lease().key();
         // On a thread of its own: the caller's continuations may block, and all threads of a pool may be blocked
         // already.
-        Registration loss = permit.held().lease().onLost(() -> DaemonThreads.create("balsa-lock-lost", () -> {
+        Registration loss = permit.held().onLost(() -> DaemonThreads.create("balsa-lock-lost", () -> {
                     if (work instanceof CompletableFuture<?> future) {
                         future.cancel(true);
                     }
-                    result.completeExceptionally(new LockLostException(key));
+                    result.completeExceptionally(permit.held().lost(null));
                 })
                 .start());
         work.whenComplete((value, failure) -> {

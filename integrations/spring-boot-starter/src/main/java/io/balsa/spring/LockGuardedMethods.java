@@ -1,7 +1,10 @@
 package io.balsa.spring;
 
+import io.balsa.lock.LockTimes;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -28,9 +31,8 @@ final class LockGuardedMethods extends GuardedMethods<LockGuard> {
             }
             requireWorkEndsWithCall(method);
             return new LockGuard(
-                    LockKey.parse(resolved(annotation.value()), method, beans),
-                    duration("waitAtMost", annotation.waitAtMost()),
-                    duration("ttl", annotation.ttl()),
+                    keys(annotation, method),
+                    times(annotation),
                     skips,
                     ResultKind.of(method),
                     AnnotatedElementUtils.hasAnnotation(method, Async.class)
@@ -42,6 +44,26 @@ final class LockGuardedMethods extends GuardedMethods<LockGuard> {
                     "Correct the annotation, for example: @BalsaLock(value = \"orders-#{#id}\", waitAtMost = \"15s\", ttl = \"10s\").",
                     e);
         }
+    }
+
+    private List<LockKey> keys(BalsaLock annotation, Method method) {
+        if (annotation.keys().length == 0) {
+            return List.of(LockKey.parse(resolved(annotation.value()), false, method, beans));
+        }
+        if (!annotation.value().isEmpty()) {
+            throw new IllegalArgumentException("it has both value and keys; move the value into keys");
+        }
+        return Stream.of(annotation.keys())
+                .map(key -> LockKey.parse(resolved(key), true, method, beans))
+                .toList();
+    }
+
+    private LockTimes times(BalsaLock annotation) {
+        LockTimes times = LockTimes.waitAtMost(duration("waitAtMost", annotation.waitAtMost()))
+                .withTtl(duration("ttl", annotation.ttl()));
+        return resolved(annotation.holdAtMost()).isEmpty()
+                ? times
+                : times.holdAtMost(duration("holdAtMost", annotation.holdAtMost()));
     }
 
     private String resolved(String text) {

@@ -1,9 +1,10 @@
 package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
-import io.balsa.lock.LockLease;
+import io.balsa.lock.HeldLocks;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockNotAcquiredException;
+import io.balsa.lock.LockScope;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
@@ -61,7 +62,10 @@ final class LockInterceptor implements MethodInterceptor {
         Class<?> type = ClassUtils.getUserClass(call.getThis());
         LockGuard guard = methods.find(call.getMethod(), type).orElseThrow();
         if (guard.kind() == ResultKind.REACTIVE) {
-            return ReactiveCalls.guard(call, admission(call, guard, type), Optional.of(guard.ttl()));
+            return ReactiveCalls.guard(
+                    call,
+                    admission(call, guard, type),
+                    Optional.of(guard.times().ttl()));
         }
         // A method that joins the transaction of its caller, or runs on an executor, has to stay on this thread.
         if (guard.kind() == ResultKind.FUTURE
@@ -77,11 +81,12 @@ final class LockInterceptor implements MethodInterceptor {
     // A nested call does not wait for the release.
     @SuppressWarnings("FutureReturnValueIgnored")
     private Object invokeBlocking(MethodInvocation call, LockGuard guard, Class<?> type) throws Throwable {
-        String key = guard.key().of(call.getThis(), call.getArguments());
+        Set<String> names = guard.keysOf(call);
         LockedCalls running = calls.get();
         // Registered before the lock is acquired, so that the end of the application also ends the wait.
         try (Works.Work work = running.works().begin()) {
-            Optional<Permit> reentered = CurrentLock.find(key).flatMap(Held::permit);
+            CallKeys keys = new CallKeys(names, CurrentLock::find);
+            Optional<Permit> reentered = keys.sameAsCaller();
             if (reentered.isPresent()) {
                 try {
                     return run(call, reentered.get().held(), work);
@@ -89,16 +94,20 @@ final class LockInterceptor implements MethodInterceptor {
                     reentered.get().release();
                 }
             }
-            Optional<LockLease> lease;
+            if (keys.missing().isEmpty()) {
+                try (HeldLock lock = HeldLock.reentering(keys, running)) {
+                    return run(call, lock, work);
+                }
+            }
+            LockScope scope = null;
             try {
-                // The lock's own exception says if this thread is the holder.
-                lease = guard.skips()
-                        ? locks.get().tryAcquire(key, guard.ttl(), guard.patience())
-                        : Optional.of(locks.get().acquire(key, guard.ttl(), guard.patience()));
+                scope = LockScope.acquire(locks.get(), keys.missing(), guard.times());
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
             } catch (LockNotAcquiredException held) {
                 leftOut.answered(GuardPostProcessor.nameOf(type, call.getMethod()));
-                throw held;
+                if (!guard.skips()) {
+                    throw held;
+                }
             } catch (RequestException e) {
                 if (call.getMethod().getReturnType() != void.class || !isScheduledRun(type, call.getMethod())) {
                     throw e;
@@ -107,9 +116,13 @@ final class LockInterceptor implements MethodInterceptor {
                     leftOut.add(GuardPostProcessor.nameOf(type, call.getMethod()), e);
                 }
                 return null;
+            } finally {
+                if (scope == null) {
+                    keys.leave();
+                }
             }
-            if (lease.isPresent()) {
-                try (HeldLock lock = new HeldLock(lease.get(), running)) {
+            if (scope != null) {
+                try (HeldLock lock = new HeldLock(keys, scope, scope::closeAsync, running)) {
                     CurrentLock.keepForTransaction(lock);
                     if (properties.refreshEntities()) {
                         PersistenceContexts.lockAcquired(lock.lease(), call);
@@ -118,7 +131,7 @@ final class LockInterceptor implements MethodInterceptor {
                 }
             }
         }
-        LOG.debug("{} is skipped: lock '{}' is held", call.getMethod(), key);
+        LOG.debug("{} is skipped: a lock of {} is held", call.getMethod(), names);
         Object skipped = Skipped.value(call.getMethod());
         return guard.kind() == ResultKind.FUTURE ? CompletableFuture.completedFuture(skipped) : skipped;
     }
@@ -126,12 +139,15 @@ final class LockInterceptor implements MethodInterceptor {
     private Admission admission(MethodInvocation call, LockGuard guard, Class<?> type) {
         boolean isScheduled = isScheduledRun(type, call.getMethod());
         return (outer, admitted) -> {
-            String key = guard.key().of(call.getThis(), call.getArguments());
-            Optional<Permit> reentered = CurrentLock.find(key, outer).flatMap(Held::permit);
-            if (reentered.isPresent()) {
-                Admission.grant(reentered, admitted);
+            CallKeys keys = new CallKeys(guard.keysOf(call), key -> CurrentLock.find(key, outer));
+            if (keys.missing().isEmpty()) {
+                Admission.grant(
+                        keys.sameAsCaller()
+                                .or(() -> Optional.of(
+                                        HeldLock.reentering(keys, calls.get()).firstPermit())),
+                        admitted);
             } else {
-                new Wait(key, guard, GuardPostProcessor.nameOf(type, call.getMethod()), isScheduled, admitted).begin();
+                new Wait(keys, guard, GuardPostProcessor.nameOf(type, call.getMethod()), isScheduled, admitted).begin();
             }
         };
     }
@@ -139,19 +155,19 @@ final class LockInterceptor implements MethodInterceptor {
     /** One asynchronous call that waits for its lock. */
     private final class Wait {
         private final LockedCalls running = calls.get();
-        private final String key;
+        private final CallKeys keys;
         private final LockGuard guard;
         private final String method;
         private final boolean isScheduled;
         private final CompletableFuture<Optional<Permit>> admitted;
 
         Wait(
-                String key,
+                CallKeys keys,
                 LockGuard guard,
                 String method,
                 boolean isScheduled,
                 CompletableFuture<Optional<Permit>> admitted) {
-            this.key = key;
+            this.keys = keys;
             this.guard = guard;
             this.method = method;
             this.isScheduled = isScheduled;
@@ -161,37 +177,52 @@ final class LockInterceptor implements MethodInterceptor {
         // Each outcome reaches the admission.
         @SuppressWarnings("FutureReturnValueIgnored")
         void begin() {
-            CompletableFuture<Optional<LockLease>> request =
-                    locks.get().tryAcquireAsync(key, guard.ttl(), guard.patience());
+            CompletableFuture<HeldLocks> granted = new CompletableFuture<>();
+            CompletableFuture<Void> work = new CompletableFuture<>();
+            CompletableFuture<Void> call =
+                    Futures.begin(() -> locks.get().withLockAsync(keys.missing(), guard.times(), held -> {
+                        granted.complete(held);
+                        return work;
+                    }));
+            call.exceptionally(failure -> {
+                granted.completeExceptionally(failure);
+                return null;
+            });
             running.works()
                     .follow(
                             admitted,
-                            () -> request.completeExceptionally(new NotAppliedException("the wait for lock '" + key
-                                    + "' was cancelled: the application is shutting down")));
-            admitted.whenComplete((permit, failure) -> request.cancel(false));
+                            () -> granted.completeExceptionally(
+                                    new NotAppliedException("the wait for lock '" + String.join("', '", keys.missing())
+                                            + "' was cancelled: the application is shutting down")));
+            admitted.whenComplete((permit, failure) -> granted.cancel(false));
+            Supplier<CompletableFuture<?>> release = () -> {
+                work.complete(null);
+                return call;
+            };
             // Never on the thread of the caller, even if the response is already there.
-            request.whenCompleteAsync(
-                    (lease, failure) -> {
+            granted.whenCompleteAsync(
+                    (held, failure) -> {
                         if (failure == null) {
-                            answered(lease);
+                            leftOut.answered(method);
+                            Admission.grant(
+                                    Optional.of(new HeldLock(keys, held, release, running).firstPermit()), admitted);
                         } else {
+                            release.get().cancel(false);
+                            keys.leave();
                             failed(Futures.unwrap(failure));
                         }
                     },
                     ApplicationThreads.shared());
         }
 
-        private void answered(Optional<LockLease> lease) {
-            leftOut.answered(method);
-            if (lease.isEmpty() && !guard.skips()) {
-                admitted.completeExceptionally(new LockNotAcquiredException(key, guard.patience()));
-            } else {
-                Admission.grant(lease.map(granted -> HeldLock.firstPermit(granted, running)), admitted);
-            }
-        }
-
         private void failed(Throwable failure) {
-            if (isScheduled && failure instanceof RequestException outage) {
+            boolean isHeld = failure instanceof LockNotAcquiredException;
+            if (isHeld) {
+                leftOut.answered(method);
+            }
+            if (isHeld && guard.skips()) {
+                admitted.complete(Optional.empty());
+            } else if (isScheduled && failure instanceof RequestException outage) {
                 if (!running.areEnding()) {
                     leftOut.add(method, outage);
                 }
@@ -223,43 +254,27 @@ final class LockInterceptor implements MethodInterceptor {
 
     /** Interrupts the method when the lock is lost. The caller gets an exception even if the method ignores the interrupt. */
     private static Object run(MethodInvocation call, Held held, Works.Work work) throws Throwable {
-        LockLease lease = held.lease();
         CurrentLock.enter(held);
-        try (Registration loss = lease.onLost(work::interrupt)) {
+        try (Registration loss = held.onLost(work::interrupt)) {
             Objects.requireNonNull(loss);
-            requireHeld(lease);
+            held.requireValid();
             Object value = call.proceed();
             if (value instanceof CompletionStage<?> future) {
                 CompletableFuture<Object> result = new CompletableFuture<>();
-                FutureCalls.follow(future, held.permit().orElseThrow(() -> lost(lease, null)), result);
+                FutureCalls.follow(future, held.permit().orElseThrow(() -> held.lost(null)), result);
                 return result;
             }
-            requireHeld(lease);
+            held.requireValid();
             return value;
         } catch (LockLostException lost) {
             throw lost;
         } catch (Exception failure) {
-            if (lease.isValid()) {
+            if (held.isValid()) {
                 throw failure;
             }
-            throw lost(lease, failure);
+            throw held.lost(failure);
         } finally {
             CurrentLock.exit();
-        }
-    }
-
-    /** @param failure of the work after the loss, most likely its consequence; may be null */
-    static LockLostException lost(LockLease lease, Throwable failure) {
-        LockLostException lost = new LockLostException(lease.key());
-        if (failure != null) {
-            lost.addSuppressed(failure);
-        }
-        return lost;
-    }
-
-    private static void requireHeld(LockLease lease) {
-        if (!lease.isValid()) {
-            throw new LockLostException(lease.key());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.raft.logging.Log;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.task.TaskDecorator;
@@ -20,6 +21,7 @@ final class LockedCalls implements SmartLifecycle {
     private final TaskDecorator decorator;
     private volatile boolean isRunning;
     private volatile boolean areEnding;
+    private volatile Predicate<Thread> isSpared = thread -> false;
 
     /** @param decorators carry the context of a caller to another thread */
     LockedCalls(List<TaskDecorator> decorators) {
@@ -37,6 +39,11 @@ final class LockedCalls implements SmartLifecycle {
         return decorator;
     }
 
+    /** Exempts threads from the interrupt at shutdown. */
+    void spare(Predicate<Thread> threads) {
+        isSpared = threads;
+    }
+
     /** Whether the application is ending. */
     boolean areEnding() {
         return areEnding;
@@ -52,9 +59,10 @@ final class LockedCalls implements SmartLifecycle {
     public void stop() {
         areEnding = true;
         isRunning = false;
-        works.interrupt();
+        works.interrupt(isSpared);
         try {
-            if (!works.awaitEnd(TimeUnit.SECONDS.toNanos(LONGEST_END_SECONDS))) {
+            if (!works.awaitEnd(TimeUnit.SECONDS.toNanos(LONGEST_END_SECONDS))
+                    && works.threads().stream().noneMatch(isSpared)) {
                 LOG.warn(
                         "some methods with @BalsaLock, or futures that they returned, did not end in time; their locks are released now,"
                                 + " because the application ends");

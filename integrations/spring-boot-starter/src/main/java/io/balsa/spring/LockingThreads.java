@@ -1,8 +1,10 @@
 package io.balsa.spring;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.context.SmartLifecycle;
 
@@ -19,7 +21,27 @@ public abstract class LockingThreads implements SmartLifecycle {
     /** Guarded by the holders. */
     private boolean isStopped;
 
+    private volatile Predicate<Thread> isSpared = thread -> false;
+
+    /** A bean that manages such an object, which is not a bean itself. */
+    public interface Owner {
+        /** The managed object. */
+        LockingThreads lockingThreads();
+    }
+
     protected LockingThreads() {}
+
+    /** The other threads that hold a lock now. */
+    final List<Thread> threads() {
+        synchronized (holders) {
+            return others().toList();
+        }
+    }
+
+    /** Exempts threads from the interrupt at shutdown. */
+    final void spare(Predicate<Thread> threads) {
+        isSpared = threads;
+    }
 
     /** The calling thread holds the lock from now on. Returns false if the application ends, and no other work should begin. */
     protected final boolean begin(Object lock) {
@@ -68,7 +90,7 @@ public abstract class LockingThreads implements SmartLifecycle {
         long beganNanos = System.nanoTime();
         synchronized (holders) {
             isStopped = true;
-            others().forEach(Thread::interrupt);
+            others().filter(isSpared.negate()).forEach(Thread::interrupt);
             try {
                 long leftNanos = LONGEST_END_NANOS;
                 while (others().findAny().isPresent() && leftNanos > 0) {

@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.ApplicationThreads;
@@ -55,18 +54,17 @@ final class Permit {
      * @param outer the locks of the callers, innermost first; nested calls reenter them
      */
     Object proceed(MethodInvocation call, List<Held> outer) throws Throwable {
-        LockLease lease = held.lease();
+        List<Registration> borrowed =
+                held.leases().stream().map(ThreadBoundLock::workUnder).toList();
         try (Works.Work work = works.begin();
-                Registration loss = lease.onLost(work::interrupt);
-                Registration scope = CurrentLock.enter(held, outer);
-                Registration holder = ThreadBoundLock.workUnder(lease)) {
+                Registration loss = held.onLost(work::interrupt);
+                Registration scope = CurrentLock.enter(held, outer)) {
             Objects.requireNonNull(loss);
             Objects.requireNonNull(scope);
-            Objects.requireNonNull(holder);
-            if (!lease.isValid()) {
-                throw new LockLostException(lease.key());
-            }
+            held.requireValid();
             return call.proceed();
+        } finally {
+            borrowed.forEach(Registration::close);
         }
     }
 
@@ -79,15 +77,13 @@ final class Permit {
     Throwable outcome(Throwable failure) {
         // The lease of a leader that resigns is invalid at once, but the next leader waits for this work.
         boolean isDoneAsLeader = failure == null && held instanceof Term;
-        return held.lease().isValid() || isDoneAsLeader || failure instanceof LockLostException
-                ? failure
-                : LockInterceptor.lost(held.lease(), failure);
+        return held.isValid() || isDoneAsLeader || failure instanceof LockLostException ? failure : held.lost(failure);
     }
 
     /**
      * Releases the permit, and the lock if this was its last use. Further calls do nothing.
      *
-     * @return completes normally when the cluster has responded, or has failed to; the lock then expires after its TTL
+     * @return completes normally when the cluster has responded, or has failed to; the release is then retried in the background
      */
     CompletableFuture<Void> release() {
         if (!isReleased.compareAndSet(false, true)) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
@@ -57,7 +58,7 @@ final class ReactiveCalls {
         }));
     }
 
-    private static List<Held> scopeOf(ContextView context) {
+    static List<Held> scopeOf(ContextView context) {
         return context.getOrDefault(Scope.class, new Scope(List.of())).held();
     }
 
@@ -89,6 +90,10 @@ final class ReactiveCalls {
                 .toList();
         CompletableFuture<Optional<Permit>> request = new CompletableFuture<>();
         Start start = new Start();
+        Object[] arguments = call.getArguments().clone();
+        Supplier<CompletableFuture<Void>> stopped = ResultKind.isSuspending(call.getMethod())
+                ? CallCoroutines.observe(arguments)
+                : () -> CompletableFuture.completedFuture(null);
         return Mono.<Optional<Permit>>create(sink -> {
                     request.whenComplete((admitted, failure) -> {
                         if (failure == null) {
@@ -107,23 +112,27 @@ final class ReactiveCalls {
                     if (CurrentLock.HAS_TRANSACTIONS) {
                         CallersReactiveTransaction.keep(permit.held(), context);
                     }
-                    Flux<Object> work = under(permit, outer, start.around(body(call, adapter, permit, outer)));
+                    Flux<Object> work =
+                            under(permit, outer, start.around(body(call, arguments, adapter, permit, outer)), stopped);
                     return stallTimeout
                             .map(timeout -> revokedIfStalled(work, permit, timeout))
                             .orElse(work);
                 })
                 .doFinally(signal -> {
                     request.cancel(false);
-                    start.forbid().thenCompose(over -> request).thenAccept(permit -> permit.ifPresent(Permit::release));
+                    start.forbid()
+                            .thenCompose(over -> stopped.get())
+                            .thenCompose(over -> request)
+                            .thenAccept(permit -> permit.ifPresent(Permit::release));
                 });
     }
 
     private static Flux<Object> body(
-            ProxyMethodInvocation call, ReactiveAdapter adapter, Permit permit, List<Held> outer) {
+            ProxyMethodInvocation call, Object[] arguments, ReactiveAdapter adapter, Permit permit, List<Held> outer) {
         return Flux.defer(() -> {
             try {
                 // A copy, since each subscription passes the remaining interceptors again.
-                return adapter.toPublisher(permit.proceed(call.invocableClone(), outer));
+                return adapter.toPublisher(permit.proceed(call.invocableClone(arguments), outer));
             } catch (Throwable failure) {
                 return Flux.error(failure);
             }
@@ -131,19 +140,21 @@ final class ReactiveCalls {
     }
 
     /** The subscriber gets the terminal signal after the release, so that it finds the lock free, as after a blocking call. */
-    private static Flux<Object> under(Permit permit, List<Held> outer, Flux<Object> work) {
+    private static Flux<Object> under(
+            Permit permit, List<Held> outer, Flux<Object> work, Supplier<CompletableFuture<Void>> stopped) {
         LockLease lease = permit.held().lease();
         Scope scope = new Scope(
                 Stream.concat(Stream.of(permit.held()), outer.stream()).toList());
-        Registration loss = lease.onLost(() -> permit.revoke(new LockLostException(lease.key())));
+        Registration loss =
+                permit.held().onLost(() -> permit.revoke(permit.held().lost(null)));
         AtomicBoolean isComplete = new AtomicBoolean();
         return work.contextWrite(context -> context.put(Scope.class, scope).put(LockLease.class, lease))
                 .doOnComplete(() -> isComplete.set(true))
                 // By a value: an error of the other publisher would not cancel the work.
                 .takeUntilOther(Mono.fromFuture(permit.revoked(), true))
-                .onErrorResume(failure -> end(permit, failure))
+                .onErrorResume(failure -> end(permit, failure, stopped.get()))
                 .concatWith(Mono.defer(() -> isComplete.get()
-                        ? end(permit, null)
+                        ? end(permit, null, stopped.get())
                         : Mono.error(permit.revoked().join())))
                 .doFinally(signal -> loss.close());
     }
@@ -160,9 +171,11 @@ final class ReactiveCalls {
                 new StallWatch<>(subscriber, check -> ApplicationThreads.schedule(interval, check), revoke)));
     }
 
-    private static Mono<Object> end(Permit permit, Throwable failure) {
+    /** @param stopped incomplete if the function has cancelled a call of another bean that still runs. The lock is then released later */
+    private static Mono<Object> end(Permit permit, Throwable failure, CompletableFuture<Void> stopped) {
         Throwable outcome = permit.outcome(failure);
-        return Mono.fromFuture(permit.release(), true).then(outcome == null ? Mono.empty() : Mono.error(outcome));
+        Mono<Void> released = stopped.isDone() ? Mono.fromFuture(permit.release(), true) : Mono.empty();
+        return released.then(outcome == null ? Mono.empty() : Mono.error(outcome));
     }
 
     /**

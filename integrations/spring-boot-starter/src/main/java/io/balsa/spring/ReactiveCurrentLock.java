@@ -31,4 +31,9 @@ public final class ReactiveCurrentLock {
                                         "this subscription has no lock: make lease() part of the publisher that a method with @BalsaLock or"
                                                 + " @LeaderOnly returns; the method must be called through its bean, not from the same object")));
     }
+
+    /** Like {@link #lease()}, for one of the {@link BalsaLock#keys} of this method or its callers. */
+    public static Mono<LockLease> lease(String key) {
+        return Mono.deferContextual(context -> Mono.just(CurrentLock.leaseAmong(ReactiveCalls.scopeOf(context), key)));
+    }
 }

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,11 @@ final class Term implements Held {
         return isOver() ? null : works.begin();
     }
 
+    /** The threads that work as the leader. */
+    List<Thread> threads() {
+        return works.threads();
+    }
+
     /** Whether the leadership has ended, or its work must end. */
     synchronized boolean isOver() {
         return isOver || !lease.isValid();
@@ -52,7 +58,7 @@ final class Term implements Held {
     /** Interrupts the work of this leadership, and lets no other work begin. */
     synchronized void end() {
         isOver = true;
-        works.interrupt();
+        works.interrupt(thread -> false);
     }
 
     /** Waits until the work of this leadership has ended. The next leader must not begin before. */

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.lock.LockLease;
 import io.balsa.lock.fencing.JdbcFence;
 import java.lang.reflect.Method;
 import java.util.Optional;
@@ -60,7 +61,9 @@ final class TransactionAdvice implements MethodInterceptor {
                     () -> new IllegalStateException(
                             method + " has a fence, but other advice has moved"
                                     + " it to a thread without its lock; raise balsa.advice.order above the order of that advice"));
-            JdbcTransaction.guard(properties.configure(guard.fence().get()), own.lease(), method);
+            for (LockLease lease : own.leases()) {
+                JdbcTransaction.guard(properties.configure(guard.fence().get()), lease, method);
+            }
             if (properties.refreshEntities()) {
                 // The fence may have waited for the commit of a previous holder.
                 PersistenceContexts.refresh(own.lease(), call);

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.raft.client.WorkInterrupter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -7,64 +8,37 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The work under one lock: threads, which can be interrupted, and futures. Thread-safe. */
 final class Works {
-    /** The innermost work of the calling thread, of any {@link Works}. */
-    private static final ThreadLocal<Work> INNERMOST = new ThreadLocal<>();
-
     // Guarded by this.
     private final Set<Work> works = new HashSet<>();
     private final Map<CompletionStage<?>, Runnable> futures = new HashMap<>();
 
     /** The work of one thread. Work under another lock may be nested in it. */
     final class Work implements AutoCloseable {
-        private final Thread thread = Thread.currentThread();
-        private final Work outer = INNERMOST.get();
-        private boolean isInterrupted;
+        private final WorkInterrupter interrupter = WorkInterrupter.begin();
 
         private Work() {}
 
         /** Interrupts the thread once, unless the work has ended. */
         void interrupt() {
-            synchronized (Works.this) {
-                if (!isInterrupted && works.contains(this)) {
-                    isInterrupted = true;
-                    thread.interrupt();
-                }
-            }
+            interrupter.interrupt();
         }
 
         /** Whether the work was interrupted. */
         boolean isInterrupted() {
-            synchronized (Works.this) {
-                return isInterrupted;
-            }
+            return interrupter.hasInterrupted();
         }
 
-        /**
-         * Ends the work. Called on its own thread. After this, the work is not interrupted any more, and an unnoticed interrupt is cleared.
-         * If the outer work was interrupted too, the thread is interrupted again, because this work may have consumed that interrupt.
-         */
+        /** Ends the work. Called on its own thread. */
         @Override
         public void close() {
+            interrupter.close();
             synchronized (Works.this) {
                 works.remove(this);
-                if (isInterrupted) {
-                    Thread.interrupted();
-                }
                 Works.this.notifyAll();
-            }
-            if (outer == null) {
-                // The thread may belong to a pool that outlives the application's class loader.
-                INNERMOST.remove();
-                return;
-            }
-            INNERMOST.set(outer);
-            for (Work work = outer; work != null; work = work.outer) {
-                if (work.isInterrupted()) {
-                    thread.interrupt();
-                }
             }
         }
     }
@@ -72,7 +46,6 @@ final class Works {
     /** Begins work on the calling thread. */
     synchronized Work begin() {
         Work work = new Work();
-        INNERMOST.set(work);
         works.add(work);
         return work;
     }
@@ -96,9 +69,14 @@ final class Works {
         notifyAll();
     }
 
-    /** Interrupts all threads and futures. */
-    synchronized void interrupt() {
-        works.forEach(Work::interrupt);
+    /** The threads that work now. */
+    synchronized List<Thread> threads() {
+        return works.stream().map(work -> work.interrupter.thread()).toList();
+    }
+
+    /** Interrupts the futures, and all threads that are not spared. */
+    synchronized void interrupt(Predicate<Thread> isSpared) {
+        works.stream().filter(work -> !isSpared.test(work.interrupter.thread())).forEach(Work::interrupt);
         List.copyOf(futures.values()).forEach(Runnable::run);
     }
 

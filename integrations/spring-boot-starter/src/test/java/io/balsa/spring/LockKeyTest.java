@@ -28,9 +28,11 @@ class LockKeyTest {
         try {
             return LockKey.parse(
                             text,
+                            false,
                             Orders.class.getDeclaredMethod("charge", Object.class),
                             new DefaultListableBeanFactory())
-                    .of(new Orders(), new Object[] {order});
+                    .of(new Orders(), new Object[] {order})
+                    .get(0);
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException(e);
         }

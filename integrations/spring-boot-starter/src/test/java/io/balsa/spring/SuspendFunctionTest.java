@@ -7,19 +7,23 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.NativeLock;
+import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import kotlin.Metadata;
 import kotlin.Unit;
 import kotlin.coroutines.Continuation;
+import kotlinx.coroutines.BuildersKt;
 import kotlinx.coroutines.Dispatchers;
+import kotlinx.coroutines.Job;
 import kotlinx.coroutines.flow.Flow;
 import kotlinx.coroutines.reactor.MonoKt;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import reactor.core.Disposable;
 
 /** Kotlin's suspend functions, with the signatures that its compiler gives them. */
 class SuspendFunctionTest extends OneNodeTest {
@@ -64,6 +68,38 @@ class SuspendFunctionTest extends OneNodeTest {
                 .extracting(LockGuard::kind)
                 .containsExactly(ResultKind.REACTIVE, ResultKind.REACTIVE);
         assertThatThrownBy(() -> methods.of(SkipsAValue.class)).hasMessageContaining("can be skipped only if");
+    }
+
+    @Test
+    void aCancelledCallKeepsItsLockUntilItsBlockingCodeHasReturned() {
+        try (DistributedLock locks = NativeLock.on(observer, LockOptions.renewing())) {
+            LockedCalls calls = new LockedCalls(List.of());
+            CompletableFuture<Boolean> started = new CompletableFuture<>();
+            CompletableFuture<String> blocker = new CompletableFuture<>();
+            ProxyFactory proxies = new ProxyFactory(new Shop());
+            proxies.addAdvice(new LockInterceptor(
+                    methods,
+                    () -> locks,
+                    () -> calls,
+                    new AdviceProperties(null, false, true, Duration.ofSeconds(10))));
+            proxies.addAdvice((MethodInterceptor) call -> MonoKt.<String>mono(
+                    ((Continuation<?>) call.getArguments()[1]).getContext().minusKey(Job.Key),
+                    (scope, continuation) -> BuildersKt.<String>withContext(
+                            Dispatchers.getIO(),
+                            (inner, resumed) -> started.complete(true) + blocker.join(),
+                            continuation)));
+            Orders orders = (Orders) proxies.getProxy();
+
+            Disposable call = MonoKt.<String>mono(
+                            Dispatchers.getUnconfined(), (scope, continuation) -> orders.charge(8, continuation))
+                    .subscribe();
+            started.join();
+            call.dispose();
+            assertThat(locks.tryAcquire("orders-8", Duration.ofHours(1), Duration.ofMillis(100)))
+                    .isEmpty();
+            blocker.complete("done");
+            locks.acquire("orders-8", Duration.ofHours(1), TestTimeouts.DEFAULT).close();
+        }
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class BalsaLockProvider extends LockingThreads implements Extensibl
     /** The latest lock of each key that may still be held. While there is one, the session must outlive this process. */
     private final Map<String, EndingLock> latest = new ConcurrentHashMap<>();
 
-    /** The locks of tasks that have ended, until the cluster has answered to their release. */
+    /** The locks of tasks that have ended, while their threads wait for the release. */
     private final Set<EndingLock> releasing = ConcurrentHashMap.newKeySet();
 
     private final LeftOutRuns leftOut = new LeftOutRuns();
@@ -217,7 +217,10 @@ public final class BalsaLockProvider extends LockingThreads implements Extensibl
                     "the lock of task '{}' is released as soon as the cluster answers, or ends after lockAtMostFor: {}",
                     name,
                     e.getMessage());
-            running.releaseLater(() -> releasing.remove(running));
+            if (!(e instanceof AccessDeniedException)) {
+                running.releaseInBackground();
+            }
+            releasing.remove(running);
             return true;
         } finally {
             end(running);

@@ -19,8 +19,6 @@ final class EndingLock {
     /** The shortest time for which the cluster keeps a lock. */
     private static final Duration SHORTEST = Duration.ofMillis(100);
 
-    private static final long AGAIN_SECONDS = 1;
-
     private final Locks locks;
     private final ScheduledExecutorService timer;
     private final LockId id;
@@ -66,8 +64,6 @@ final class EndingLock {
         }
     }
 
-    // If the release fails, the cluster ends the lock soon.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void releaseInTime() {
         synchronized (this) {
             if (isReleased || endNanos - System.nanoTime() > 0) {
@@ -75,7 +71,7 @@ final class EndingLock {
             }
             isReleased = true;
         }
-        locks.releaseAsync(id);
+        locks.releaseInBackground(id);
     }
 
     /** Whether the lock may still be held. */
@@ -124,28 +120,9 @@ final class EndingLock {
         return locks.releaseAsync(id);
     }
 
-    /**
-     * Releases the lock when the cluster answers again, unless the cluster ends it before.
-     *
-     * @param onEnd runs when either has happened
-     */
-    // The future that is ignored repeats this by itself.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    synchronized void releaseLater(Runnable onEnd) {
-        if (isOver()) {
-            onEnd.run();
-        } else if (!timer.isShutdown()) {
-            release = timer.schedule(
-                    () -> locks.releaseAsync(id).whenComplete((released, failure) -> {
-                        if (failure == null) {
-                            onEnd.run();
-                        } else {
-                            releaseLater(onEnd);
-                        }
-                    }),
-                    AGAIN_SECONDS,
-                    TimeUnit.SECONDS);
-        }
+    /** Releases the lock when the cluster responds again. */
+    void releaseInBackground() {
+        locks.releaseInBackground(id);
     }
 
     private synchronized void endNow() {

@@ -1,12 +1,13 @@
 package io.balsa.spring.shedlock;
 
+import io.balsa.spring.LockingThreads;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Owns a provider that the application wraps in its own, such as ShedLock's {@code KeepAliveLockProvider}. That provider can be injected but is
  * not a bean: with two provider beans, even with a primary one, ShedLock fails each task that lacks {@code @LockProviderToUse}.
  */
-final class WrappedProvider implements SmartLifecycle, AutoCloseable {
+final class WrappedProvider implements SmartLifecycle, LockingThreads.Owner, AutoCloseable {
     private final BalsaLockProvider provider;
 
     WrappedProvider(BalsaLockProvider provider) {
@@ -14,6 +15,11 @@ final class WrappedProvider implements SmartLifecycle, AutoCloseable {
     }
 
     BalsaLockProvider provider() {
+        return provider;
+    }
+
+    @Override
+    public LockingThreads lockingThreads() {
         return provider;
     }
 

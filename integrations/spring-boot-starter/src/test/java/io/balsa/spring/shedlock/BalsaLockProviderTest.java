@@ -248,7 +248,6 @@ class BalsaLockProviderTest extends OneNodeTest {
                         method.getName().equals("locks") ? failing : method.invoke(session, arguments));
         try (BalsaLockProvider provider = new BalsaLockProvider(options -> withoutLeader, SessionOptions.defaults())) {
             lock(provider).orElseThrow().unlock();
-            assertThat(isRunning()).isTrue();
             Awaitility.await().atMost(ofSeconds(30)).until(() -> !isRunning());
             locked(provider, ofMinutes(5), ofMinutes(4)).unlock();
         }

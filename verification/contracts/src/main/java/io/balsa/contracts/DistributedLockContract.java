@@ -337,7 +337,9 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
     @Test
     @Tag("full")
     void withLockReleasesAfterAnOutage() {
-        assumeThat(retriesReleases()).isTrue();
+        assumeThat(retriesReleases())
+                .as("this client does not promise to retry releases")
+                .isTrue();
         String result = one.withLock(List.of(name), SCOPED, held -> {
             tested.cut(one);
             return "done";

@@ -129,6 +129,11 @@ final class FunctionReads<M> {
         }
     }
 
+    /** A query that runs no function, and so needs none of the threads that read a concurrent store. */
+    byte[] emptyQuery() {
+        return mark.clone();
+    }
+
     /** Whether a query stands for a function. */
     boolean isFunction(byte[] query) {
         return Arrays.equals(query, mark);

@@ -101,8 +101,10 @@ final class GroupQueries<M> implements RaftService {
             return next.submit(request);
         }
         if (Arrays.equals(read.query(), SessionCommand.support())) {
+            ClientRequest barrier = new ClientRequest.Read(
+                    read.consistency(), 0, reads.emptyQuery(), read.timeoutMillis(), read.trace());
             // Without a hint, since the leader may be of an earlier version.
-            return serve(read, state -> EMPTY).thenApply(response -> {
+            return next.submit(barrier).thenApply(response -> {
                 if (response instanceof ClientResponse.Answer answer) {
                     return sessions.response(answer.appliedIndex());
                 }

@@ -21,7 +21,7 @@ class SharedReadThreadsTest extends GroupFixture {
     }
 
     @Test
-    void groupsShareTheThreadsAndOneThatHangsStopsNoOther() throws Exception {
+    void groupsShareTheThreadsAndOneThatHangsStopsNoOtherAndNoCommand() throws Exception {
         RaftGroups host = new Members("n1")
                 .addTo(RaftGroups.builder("n1"))
                 .dataDirectory(data)
@@ -48,6 +48,8 @@ class SharedReadThreadsTest extends GroupFixture {
         await(() -> begun.get() >= ConcurrentReads.THREADS);
 
         get(other.read(store -> store.words));
+        // The first command of a member asks whether the group has sessions.
+        get(hung.propose(Words.command("first")));
         assertThat(begun).hasValue(ConcurrentReads.THREADS);
         gate.complete("read");
         get(CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new)));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 
@@ -99,6 +100,12 @@ class SqliteStore implements DiskState, Verifiable {
     @Override
     public void checkpoint(Path target) throws IOException, SQLException { // used only without a view
         run(db, "VACUUM INTO ?", Files.createDirectory(target).resolve("db").toString());
+    }
+
+    @Override
+    public OptionalLong checkpointBytes() throws SQLException {
+        Object bytes = run(db, "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size");
+        return OptionalLong.of(((Number) bytes).longValue());
     }
 
     @Override

@@ -20,13 +20,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The SQLite recipe of the manual. */
 class SqliteStoreTest {
@@ -74,16 +75,21 @@ class SqliteStoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @CsvSource({"false, false", "true, false", "true, true"})
     @Tag("slow")
     @Tag("full")
-    void aCopyThatDoesNotFitHaltsNothingAndSucceedsOnceItDoes(boolean hasView) throws Exception {
+    void aCopyThatDoesNotFitHaltsNothingAndSucceedsOnceItDoes(boolean hasView, boolean statesItsSize) throws Exception {
         Path disk = Files.createDirectory(data.resolve("disk"));
         assumeTrue(
                 run("mount", "-t", "tmpfs", "-o", "size=1g", "tmpfs", disk.toString()) == 0,
                 "a small file system to fill can only be mounted by root");
         List<String> outcomes = new CopyOnWriteArrayList<>();
         DiskState.Opener<SqliteStore> opener = directory -> new SqliteStore(directory) {
+            @Override
+            public OptionalLong checkpointBytes() throws SQLException {
+                return statesItsSize ? super.checkpointBytes() : OptionalLong.empty();
+            }
+
             @Override
             public Optional<View> checkpointView() throws SQLException {
                 if (!hasView) {
@@ -144,7 +150,7 @@ class SqliteStoreTest {
                 return leader.health().findingsOf(leader.id()).stream()
                         .anyMatch(finding -> finding.part().equals("checkpoint"));
             });
-            assertThat(outcomes).as("copies that have begun").isEmpty();
+            assertThat(outcomes).as("copies that have begun").hasSize(statesItsSize ? 0 : 1);
             assertThat(learner.status().lastApplied()).isZero();
 
             assertThat(run("mount", "-o", "remount,size=1g", disk.toString())).isZero();

@@ -82,8 +82,8 @@ public interface DiskState {
 
     /**
      * The most disk space that a checkpoint would take now, in bytes, without hard links and reflinks. Called before each checkpoint, which fails if
-     * that does not fit. Default: empty, for the size of the store without the types of files that its checkpoints hard-link. Until the first
-     * checkpoint, those are assumed to be {@code .sst}, {@code .blob} and {@code .ldb}.
+     * that does not fit. Default: empty, and the checkpoint is tried. A store that copies itself should implement this, or a copy that does not fit
+     * fills the disk for a moment before it is deleted.
      */
     default OptionalLong checkpointBytes() throws Exception {
         return OptionalLong.empty();

@@ -5,7 +5,6 @@ import io.balsa.raft.port.DiskState;
 import java.io.Flushable;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -20,15 +19,15 @@ final class CheckpointAttempt {
     private final Path files;
     private final StoreDirectory directory;
     private final byte[] sessions;
+    private final CheckpointProblems problems;
     private Optional<DiskState.View> view = Optional.empty();
-    private CopyEstimate estimate;
-    private OptionalLong statedBytes = OptionalLong.empty();
     private long claimedBytes;
     private long copiedBytes;
     private Exception failure;
     private boolean isCorrupt;
 
-    CheckpointAttempt(DiskState store, StoreDirectory directory, byte[] sessions) {
+    CheckpointAttempt(DiskState store, StoreDirectory directory, byte[] sessions, CheckpointProblems problems) {
+        this.problems = problems;
         this.store = store;
         this.space = directory.space();
         this.files = directory.newCheckpoint();
@@ -36,12 +35,14 @@ final class CheckpointAttempt {
         this.sessions = sessions;
     }
 
-    /** Fixes the content, while no command is applied. The space is checked first, since nothing can safely stop a store's copy. */
+    /** Fixes the content, while no command is applied. It fails at once only if the store or an earlier attempt has shown that it can't fit. */
     void begin() {
         try {
-            estimate = new CopyEstimate(directory);
-            statedBytes = store.checkpointBytes();
-            long bytes = Math.max(0, statedBytes.orElseGet(estimate::bytes));
+            long bytes = Math.max(
+                    0,
+                    store.checkpointBytes()
+                            .orElseGet(() ->
+                                    Math.min(problems.insufficientBytes(), StoreDirectory.sizeOf(directory.store()))));
             space.claim(bytes);
             claimedBytes = bytes;
             view = store.checkpointView();
@@ -80,10 +81,22 @@ final class CheckpointAttempt {
     }
 
     private void copy(DiskState.View source) throws Exception {
-        source.checkpoint(files);
-        releaseSpace();
-        copiedBytes = statedBytes.isPresent() ? statedBytes.getAsLong() : estimate.learnFrom(files);
-        space.require(copiedBytes, 0);
+        RunningCopy.awaitSpace();
+        RunningCopy running = RunningCopy.begin(space, files);
+        try {
+            source.checkpoint(files);
+            releaseSpace();
+            copiedBytes = running.takenBytes(directory.store());
+            space.require(copiedBytes, 0);
+        } catch (Exception | Error e) {
+            if (DiskSpace.isShortage(e)) {
+                problems.ranOutOfSpace(copiedBytes > 0 ? copiedBytes : running.usableAtStart());
+            }
+            StoreDirectory.deleteQuietly(files);
+            throw e;
+        } finally {
+            running.finish();
+        }
     }
 
     private void releaseSpace() {

@@ -21,6 +21,9 @@ final class CheckpointProblems {
     /** A copy has stalled if it has not grown at that rate for this long. A sync at its end takes a while, and a leader must go within 10 s. */
     private static final long STALL_SECONDS = 8;
 
+    /** For how long a lack of space counts as evidence. Another program may have filled the disk. */
+    private static final long SHORTAGE_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private final Clock clock;
     private final String wayOut;
 
@@ -37,6 +40,8 @@ final class CheckpointProblems {
     private Optional<String> making = Optional.empty();
     private Optional<String> rejection = Optional.empty();
     private long rejectedNanos;
+    private long insufficientBytes;
+    private long shortageNanos;
     private volatile String receiving;
 
     CheckpointProblems(Clock clock, String wayOut) {
@@ -87,6 +92,17 @@ final class CheckpointProblems {
     synchronized void succeeded() {
         backoffNanos = 0;
         making = Optional.empty();
+    }
+
+    /** Notes that an attempt has taken so many bytes, and did not fit. */
+    synchronized void ranOutOfSpace(long bytes) {
+        insufficientBytes = bytes;
+        shortageNanos = clock.nanoTime();
+    }
+
+    /** The space that a checkpoint is known to need at least; 0 unless one has recently run out of space. */
+    synchronized long insufficientBytes() {
+        return clock.nanoTime() - shortageNanos < SHORTAGE_NANOS ? insufficientBytes : 0;
     }
 
     String describe(Throwable cause, boolean isCorrupt) {

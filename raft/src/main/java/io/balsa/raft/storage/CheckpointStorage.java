@@ -214,7 +214,7 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         long storeBytes = StoreDirectory.sizeOf(directory.store());
         checkpointBytes = storeBytes;
         problems.began(storeBytes);
-        CheckpointAttempt attempt = new CheckpointAttempt(store, directory, sessions);
+        CheckpointAttempt attempt = new CheckpointAttempt(store, directory, sessions, problems);
         copy = attempt.files();
         node.wakeup().run();
         attempt.begin();

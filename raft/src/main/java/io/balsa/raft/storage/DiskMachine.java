@@ -335,6 +335,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     private List<byte[]> write(List<DiskState.Command> commands, long firstIndex, StorePosition last) {
+        RunningCopy.awaitSpace();
         try {
             List<byte[]> results = store.apply(Collections.unmodifiableList(commands), last.encode(group));
             if (results == null || results.size() != commands.size()) {
@@ -370,6 +371,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         if (syncFailure != null) {
             throw syncFailure;
         }
+        RunningCopy.awaitSpace();
         try {
             store.sync();
         } catch (Exception failure) {

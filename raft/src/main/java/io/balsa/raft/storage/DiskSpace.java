@@ -23,7 +23,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
                 CLAIMED_IN_PROCESS);
     }
 
-    private long reserveBytes() {
+    long reserveBytes() {
         return Math.min(MAX_RESERVE_BYTES, totalBytes.getAsLong() / 8);
     }
 

@@ -75,6 +75,7 @@ final class DurableFiles {
     }
 
     static void writeFully(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
+        RunningCopy.awaitSpace();
         long at = position;
         while (bytes.hasRemaining()) {
             at += channel.write(bytes, at);

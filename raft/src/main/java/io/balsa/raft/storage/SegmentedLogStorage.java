@@ -173,6 +173,7 @@ abstract class SegmentedLogStorage implements LogStorage, HasSegments {
     }
 
     private void appendRecord(Entries entries) {
+        RunningCopy.awaitSpace();
         int length = LogRecord.lengthOf(entries);
         try {
             if (endsSegment || !writer.hasRoomFor(length)) {

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * <tr><td>{@code store}<td>the application's store
  * <tr><td>{@code began-empty}<td>shows that the store was empty when it was first opened; see {@link StoreOrigin}
  * <tr><td>{@code store.unused-<n>}<td>a store without a position, which was rebuilt from the log
- * <tr><td>{@code linked-types}<td>the types of files that checkpoints hard-link, if {@link CopyEstimate} has assumed others
  * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being made or sent, or a received one that the store tries
  * <tr><td>{@code incoming-<id>}<td>the received part of a checkpoint
  * <tr><td>{@code received-<index>}<td>a durable one that has opened. It stays until it is installed, or the store is durable beyond it
@@ -93,10 +92,6 @@ public final class StoreDirectory {
 
     Path beganEmpty() {
         return root.resolve(BEGAN_EMPTY);
-    }
-
-    Path linkedTypes() {
-        return root.resolve("linked-types");
     }
 
     Path newCheckpoint() {

@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -275,19 +277,25 @@ class CheckpointStorageTest {
         assertThat(backup.getNow(null).description().metadata().index()).isEqualTo(5);
     }
 
-    @Test
-    void aCopyThatWouldFillTheDiskFailsOnlyTheBackupUntilItFits() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyThatWouldFillTheDiskFailsOnlyTheBackupUntilItFits(boolean statesItsSize) throws IOException {
         Member member = new Member("n1", 1);
-        member.fill(59_000);
+        Path stored = member.fill(59_000);
+        member.whileCopying = target -> Files.copy(stored, target.resolve("copy"));
+        member.statedBytes = statesItsSize ? OptionalLong.of(59_000) : OptionalLong.empty();
+        assertThatThrownBy(member.backUp()::join).hasMessageContaining("not enough disk space");
+        member.assertHasOnlyItsStore();
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(member.backUp()::join)
                     .hasMessageContainingAll("not enough disk space", "checkpointBytes()");
         }
-        assertThat(member.attempts).isZero();
+        assertThat(member.attempts).isEqualTo(statesItsSize ? 0 : 1);
         assertThat(member.storage.checkpointProblem()).isEmpty();
         assertThat(member.storage.work()).isEqualTo(Long.MAX_VALUE);
 
         member.fill(20_000);
+        member.statedBytes = OptionalLong.empty();
         assertThat(member.backUp()).isCompleted();
     }
 
@@ -295,6 +303,7 @@ class CheckpointStorageTest {
     void aLackOfSpaceIsAProblemIfAFollowerWaits() throws IOException {
         Member member = new Member("n1", 1);
         member.fill(59_000);
+        member.statedBytes = OptionalLong.of(59_000);
         assertThat(member.checkpoint()).isNull();
         nowNanos += Duration.ofSeconds(1).toNanos();
         member.work();
@@ -302,19 +311,58 @@ class CheckpointStorageTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.sst,true", "1.sst,false", "1.segment,true", "segment-1,true", "db,false"})
-    void whetherAStoreLinksIsRememberedAcrossARestart(String name, boolean links) throws IOException {
+    @CsvSource({"1.sst,true", "1.segment,true", "segment-1,true", "db,false"})
+    void linksAndReflinksOfAnyNameFitOnADiskThatIsOverHalfFull(String name, boolean isHardLink) throws IOException {
+        for (int bytes : List.of(55_000, 95_000)) {
+            Member member = new Member("n" + bytes, 1);
+            Path stored =
+                    Files.move(member.fill(bytes), member.root.resolve("store").resolve(name));
+            // On this disk a file named "link" takes no space, like a reflink.
+            member.whileCopying = isHardLink
+                    ? target -> Files.createLink(target.resolve("link"), stored)
+                    : target -> Files.copy(stored, target.resolve("link"));
+            member.backUp().join().close();
+            member.checkpoint().close();
+            assertThat(member.storage.checkpointProblem()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "apply", "sync"})
+    void writersWaitUntilACopyThatFillsTheDiskIsDeleted(String kind) throws Exception {
         Member member = new Member("n1", 1);
-        Path stored = Files.move(member.fill(10), member.root.resolve("store").resolve(name));
-        member.whileCopying = links
-                ? target -> Files.createLink(target.resolve("link"), stored)
-                : target -> Files.copy(stored, target.resolve("copy"));
-        member.backUp().join().close();
-        member.start();
-        member.machine.restored(member.markers.latest().orElseThrow().metadata());
-        Files.writeString(stored.resolveSibling(name.replace('1', '2')), "x".repeat(59_000));
-        assertThat(member.backUp().isCompletedExceptionally()).isEqualTo(!links);
-        assertThat(member.attempts).isEqualTo(links ? 2 : 1);
+        Member neighbour = new Member("n2", 1);
+        member.fill(59_000);
+        FutureTask<Long> usableAtWrite = new FutureTask<>(() -> {
+            switch (kind) {
+                case "file" -> DurableFiles.replace(data.resolve("vote"), new byte[1], neighbour);
+                case "apply" -> neighbour.machine.apply(new LogEntry(2, 1, EntryType.NO_OP, 0, new byte[0]));
+                default -> neighbour.snapshot();
+            }
+            return member.usableBytes();
+        });
+        member.whileCopying = target -> {
+            Files.write(target.resolve("copy"), new byte[40_000]);
+            Thread writer = new Thread(usableAtWrite);
+            writer.start();
+            Awaitility.await().until(() -> usableAtWrite.isDone() || writer.getState() == Thread.State.TIMED_WAITING);
+            throw new IOException("No space left on device");
+        };
+        assertThat(member.backUp()).isCompletedExceptionally();
+        assertThat(usableAtWrite.get()).isGreaterThan(40_000);
+    }
+
+    @Test
+    void aDiskThatAnotherProgramHadFilledIsTriedAgain() throws IOException {
+        Member member = new Member("n1", 1);
+        member.fill(59_000);
+        member.whileCopying = target -> {
+            throw new IOException("No space left on device");
+        };
+        assertThat(member.backUp()).isCompletedExceptionally();
+        member.whileCopying = target -> {};
+        nowNanos += Duration.ofHours(1).toNanos();
+        assertThat(member.backUp()).isCompleted();
     }
 
     @Test

@@ -1,0 +1,113 @@
+package io.balsa.raft.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A checkpoint that a store is writing. Only the store knows whether it links or copies its files, and nothing can safely stop it. A write that meets a
+ * full disk would halt its member. So once a copy takes the disk's reserve, the other writers of this process wait until it has failed and is deleted.
+ * Thread-safe.
+ */
+final class RunningCopy {
+    private static final List<RunningCopy> IN_PROCESS = new CopyOnWriteArrayList<>();
+    private static final long POLL_MILLIS = 100;
+
+    /** A copy that has not grown for this long hangs, and holds up no writer until it continues. */
+    private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    private final Thread copier = Thread.currentThread();
+    private final DiskSpace space;
+    private final Path files;
+    private final long usableAtStart;
+    private final long minUsableBytes;
+
+    // Guarded by this.
+    private long seenBytes = -1;
+    private long grownNanos;
+    private boolean isOver;
+
+    private RunningCopy(DiskSpace space, Path files) {
+        this.files = files;
+        this.space = space;
+        this.usableAtStart = space.usableBytes().getAsLong();
+        // A copy that leaves less than this is rejected anyway, so one that fits delays no writer.
+        this.minUsableBytes = Math.min(space.reserveBytes(), usableAtStart / 2);
+    }
+
+    /** Notes a copy that the current thread begins. */
+    static RunningCopy begin(DiskSpace space, Path files) {
+        RunningCopy copy = new RunningCopy(space, files);
+        IN_PROCESS.add(copy);
+        return copy;
+    }
+
+    /** Call it before a write. It returns at once unless a copy is about to fill its disk. */
+    static void awaitSpace() {
+        IN_PROCESS.forEach(RunningCopy::await);
+    }
+
+    private synchronized void await() {
+        try {
+            while (!isOver && !Thread.currentThread().equals(copier) && isFillingDisk()) {
+                wait(POLL_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isFillingDisk() {
+        if (space.usableBytes().getAsLong() >= minUsableBytes) {
+            return false;
+        }
+        long bytes = StoreDirectory.sizeOf(files);
+        if (bytes != seenBytes) {
+            seenBytes = bytes;
+            grownNanos = System.nanoTime();
+        }
+        return System.nanoTime() - grownNanos < HUNG_NANOS;
+    }
+
+    long usableAtStart() {
+        return usableAtStart;
+    }
+
+    /** The space that the complete checkpoint takes. Hard links take none. Reflinks and sparse files show only in the disk's free space. */
+    long takenBytes(Path store) {
+        Set<Object> stored = StoreDirectory.fileSizes(store).keySet().stream()
+                .map(RunningCopy::identityOf)
+                .collect(Collectors.toSet());
+        long unlinked = StoreDirectory.fileSizes(files).entrySet().stream()
+                .filter(file -> !stored.contains(identityOf(file.getKey())))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        return Math.min(
+                unlinked, Math.max(0, usableAtStart - space.usableBytes().getAsLong()));
+    }
+
+    /** The inode; or the path, if the file is gone or its file system has no inodes. */
+    private static Object identityOf(Path file) {
+        try {
+            return Objects.requireNonNullElse(
+                    Files.readAttributes(file, BasicFileAttributes.class).fileKey(), file);
+        } catch (IOException gone) {
+            return file;
+        }
+    }
+
+    /** Releases the writers. Delete a failed copy first. */
+    synchronized void finish() {
+        IN_PROCESS.remove(this);
+        isOver = true;
+        notifyAll();
+    }
+}

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * @param findings a follower's own, or all that a leader knows
  * @param validation a command that the leader's validator has delayed
  * @param validatesFaster whether this follower was much faster at the last such command
+ * @param warmupNanos see {@link LeaderWarmup}; 0 from a version that does not send it
  */
 public record HealthReport(
         long appliedIndex,
@@ -38,7 +39,8 @@ public record HealthReport(
         boolean isOutvoted,
         List<Health.Finding> findings,
         ValidatorProbe.Sample validation,
-        boolean validatesFaster) {
+        boolean validatesFaster,
+        long warmupNanos) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
 
@@ -103,6 +105,7 @@ public record HealthReport(
             out.writeLong(validation.index());
             out.writeLong(validation.nanos());
             out.writeBoolean(validatesFaster);
+            out.writeLong(warmupNanos);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -124,7 +127,8 @@ public record HealthReport(
                             in.readBoolean(),
                             readFindings(in),
                             new ValidatorProbe.Sample(in.readLong(), in.readLong()),
-                            in.readBoolean()));
+                            in.readBoolean(),
+                            in.available() == 0 ? 0 : in.readLong()));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

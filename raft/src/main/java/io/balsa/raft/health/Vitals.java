@@ -44,6 +44,8 @@ public final class Vitals {
     /** Of the entries that the leader has applied. Unlike the others, it covers those that have not arrived. */
     public final Lag behind = new Lag();
 
+    public final LeaderWarmup warmup;
+
     private final NodeId self;
     private final Activities activities;
     private final Conditions conditions;
@@ -96,6 +98,7 @@ public final class Vitals {
         this.activities = activities;
         this.conditions = conditions;
         this.toleranceNanos = toleranceNanos(electionTimeout);
+        this.warmup = new LeaderWarmup(toleranceNanos);
     }
 
     /** For how long a member may lag before it counts as sick. */
@@ -148,6 +151,13 @@ public final class Vitals {
                 period.writesSnapshot ? before.snapshot + PERIOD_NANOS : 0,
                 period.isHeldBySnapshot ? before.heldBySnapshot + PERIOD_NANOS : 0,
                 slowPart(slower, before.slow));
+    }
+
+    /** Passes the last sample to {@link #warmup}. By the driver only. */
+    public void sampleWarmup(long nowNanos) {
+        boolean isReading =
+                activities.lasting(0).stream().anyMatch(call -> call.blocksCommands && call.part == Part.READ);
+        warmup.sample(nowNanos, Math.max(stateSampleNanos, stateCallNanos()), isSlow(), isReading);
     }
 
     /** Counts periods for and against this member, so that a single one changes nothing. Those without work prove nothing. */
@@ -382,7 +392,8 @@ public final class Vitals {
                 isOutvoted(),
                 findings,
                 validation,
-                activities.probe().wasFaster() && activities.nanosIn(Part.VALIDATOR) < PERIOD_NANOS);
+                activities.probe().wasFaster() && activities.nanosIn(Part.VALIDATOR) < PERIOD_NANOS,
+                warmup.nanos());
     }
 
     private static String inWords(long nanos) {

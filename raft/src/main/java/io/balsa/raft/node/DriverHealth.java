@@ -141,6 +141,7 @@ final class DriverHealth {
                         backpressure.isHeldBySnapshot(),
                         periodAppliedIndex >= workIndex),
                 Stream.concat(ofLeader.stream(), ofFollowers).toList());
+        vitals.sampleWarmup(periodNanos);
         periodAppliedIndex = applier.lastApplied();
         waitsForFollower = followers.live().stream()
                 .filter(follower -> follower.progress.voter())
@@ -256,6 +257,7 @@ final class DriverHealth {
         ofLeader = Optional.empty();
         ofOthers = List.of();
         if (change.role() == Role.LEADER) {
+            vitals.warmup.elected(time.tickedNanos());
             poll();
         }
     }

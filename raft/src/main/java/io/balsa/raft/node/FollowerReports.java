@@ -49,6 +49,10 @@ final class FollowerReports {
             return progress.caughtUp() && isCurrent && canServe(0);
         }
 
+        long warmupNanos() {
+            return report.map(HealthReport::warmupNanos).orElse(0L);
+        }
+
         /** Whether it should lead only if no other member can. */
         boolean isSuspect() {
             return report.filter(known -> known.isSlow()

@@ -8,6 +8,7 @@ import io.balsa.raft.port.MemberMessages;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HealthReportTest {
@@ -15,7 +16,7 @@ class HealthReportTest {
     private static final HealthReport REPORT = with(List.of(Part.LOG.finding(N1, true, "hangs")));
 
     private static HealthReport with(List<Health.Finding> findings) {
-        return new HealthReport(7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true);
+        return new HealthReport(7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true, 4);
     }
 
     @Test
@@ -36,7 +37,9 @@ class HealthReportTest {
     void everyTruncationIsRejectedAndNoChangedByteThrowsOrReachesATerminal() {
         byte[] bytes = REPORT.encode();
         for (int at = 0; at < bytes.length; at++) {
-            assertThat(HealthReport.decode(Arrays.copyOf(bytes, at))).isEmpty();
+            // An earlier version's report ends before the warm-up.
+            assertThat(HealthReport.decode(Arrays.copyOf(bytes, at)).map(HealthReport::warmupNanos))
+                    .isEqualTo(at == bytes.length - Long.BYTES ? Optional.of(0L) : Optional.empty());
             byte[] changed = bytes.clone();
             for (int value = 0; value < 256; value++) {
                 changed[at] = (byte) value;

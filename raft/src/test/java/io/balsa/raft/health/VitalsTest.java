@@ -27,7 +27,8 @@ class VitalsTest {
                 false,
                 List.of(),
                 ValidatorProbe.Sample.NONE,
-                false);
+                false,
+                0);
     }
 
     /** An entry arrives each millisecond for 10 s, and waits this long. */

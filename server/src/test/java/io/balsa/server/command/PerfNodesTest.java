@@ -51,7 +51,8 @@ class PerfNodesTest {
                 false,
                 List.of(),
                 ValidatorProbe.Sample.NONE,
-                false);
+                false,
+                0);
         return new ClusterStatus(List.of(new ClusterStatus.Answer(
                 HostAndPort.parse(ADDRESS), Optional.of(status), Optional.empty(), "", false, Optional.of(report))));
     }

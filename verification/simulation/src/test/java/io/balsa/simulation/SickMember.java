@@ -6,6 +6,8 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.Part;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.memory.MemoryHardStateStorage;
@@ -63,6 +65,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
 
     final SickGroup group;
     final NodeId id;
+    final Activities activities = new Activities();
     RaftNode node;
     boolean isCutOff;
     boolean differs;
@@ -70,6 +73,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     boolean isMute;
 
     int sickCalls;
+    Runnable onLeadership = () -> {};
 
     /** In each step its store suffers the fault, and copies 32 MiB. */
     int checkpointSteps = 1;
@@ -78,6 +82,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     private final SimulatedClock clock;
     private Optional<Site> sick = Optional.empty();
     private long sickMillis;
+    private long statePausedUntilNanos;
     private boolean isThreadBlocked;
     private boolean wasToldItLeads;
     private Transport.Receiver receiver;
@@ -122,6 +127,9 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
                 .executor(task -> world.after(1, task))
                 .onRoleChange(change -> {
                     wasToldItLeads = change.role() == Role.LEADER;
+                    if (wasToldItLeads) {
+                        onLeadership.run();
+                    }
                     call(Site.LISTENER);
                 })
                 .build();
@@ -162,6 +170,12 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
             world.block(10 * MILLI, () -> false);
         }
         isThreadBlocked = false;
+    }
+
+    /** Occupies the thread of a state in memory. Unlike a sick call it is not on the stack, so the pauses of several members can end in any order. */
+    void pauseState(Part part, long millis) {
+        statePausedUntilNanos = world.nowNanos() + millis * MILLI;
+        world.at(statePausedUntilNanos, activities.begin(part, true)::end);
     }
 
     boolean hasHalted() {
@@ -230,7 +244,13 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
 
     @Override
     public TaskSlot slot(String name) {
-        return new VirtualDuty(world, this, name, group.random.split());
+        VirtualDuty.Host ofState = (VirtualDuty.Host) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {VirtualDuty.Host.class},
+                (proxy, method, arguments) -> method.getName().equals("pausedUntilNanos")
+                        ? Math.max(statePausedUntilNanos, pausedUntilNanos())
+                        : method.invoke(this, arguments));
+        return new VirtualDuty(world, name.contains("-apply-") ? ofState : this, name, group.random.split());
     }
 
     @Override

@@ -110,6 +110,11 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     }
 
     @Override
+    public long skippedEntries() {
+        return sessions.skippedEntries();
+    }
+
+    @Override
     public long resultBytes() {
         return sessions.resultBytes();
     }

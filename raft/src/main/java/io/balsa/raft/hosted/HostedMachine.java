@@ -52,6 +52,11 @@ public interface HostedMachine extends StateMachine {
         return false;
     }
 
+    /** How many entries so far had no command for the application. They say nothing about what its commands cost. */
+    default long skippedEntries() {
+        return 0;
+    }
+
     /** The heap of the results that are stored for retries. Any thread may ask, and may get an older value. */
     default long resultBytes() {
         return 0;

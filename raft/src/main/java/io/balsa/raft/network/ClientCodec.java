@@ -12,6 +12,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
@@ -102,6 +103,7 @@ public final class ClientCodec {
             frame.setPropose(ClientRequestFrame.Propose.newBuilder()
                     .setCommand(wrap(r.command()))
                     .setUpkeep(r.isUpkeep())
+                    .setTimeoutMillis(CommandTimeout.millisOf(r.trace()))
                     .setTrace(wrap(r.trace().traceParent())));
         } else if (request instanceof ClientRequest.Read r) {
             frame.setRead(ClientRequestFrame.Read.newBuilder()
@@ -149,7 +151,9 @@ public final class ClientCodec {
                 new ClientRequest.Propose(
                         frame.getPropose().getCommand().toByteArray(),
                         frame.getPropose().getUpkeep(),
-                        RequestTrace.of(frame.getPropose().getTrace().toByteArray()));
+                        CommandTimeout.attach(
+                                RequestTrace.of(frame.getPropose().getTrace().toByteArray()),
+                                frame.getPropose().getTimeoutMillis()));
             case READ -> {
                 ClientRequestFrame.Read read = frame.getRead();
                 yield read(

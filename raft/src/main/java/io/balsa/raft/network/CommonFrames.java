@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RequestTrace;
@@ -62,7 +63,10 @@ final class CommonFrames {
         if (request instanceof ClientRequest.Propose propose) {
             return bytesSize(ClientRequestFrame.Propose.COMMAND_FIELD_NUMBER, propose.command())
                     + numberSize(ClientRequestFrame.Propose.UPKEEP_FIELD_NUMBER, propose.isUpkeep() ? 1 : 0)
-                    + traceSize(ClientRequestFrame.Propose.TRACE_FIELD_NUMBER, propose.trace());
+                    + traceSize(ClientRequestFrame.Propose.TRACE_FIELD_NUMBER, propose.trace())
+                    + numberSize(
+                            ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER,
+                            CommandTimeout.millisOf(propose.trace()));
         } else if (request instanceof ClientRequest.Read read && !read.isWatched()) {
             return numberSize(
                             ClientRequestFrame.Read.CONSISTENCY_FIELD_NUMBER,
@@ -100,6 +104,10 @@ final class CommonFrames {
                 writeBytes(output, ClientRequestFrame.Propose.COMMAND_FIELD_NUMBER, propose.command());
                 writeNumber(output, ClientRequestFrame.Propose.UPKEEP_FIELD_NUMBER, propose.isUpkeep() ? 1 : 0);
                 writeTrace(output, ClientRequestFrame.Propose.TRACE_FIELD_NUMBER, propose.trace());
+                writeNumber(
+                        output,
+                        ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER,
+                        CommandTimeout.millisOf(propose.trace()));
             } else if (request instanceof ClientRequest.Read read) {
                 writeHeader(output, ClientRequestFrame.READ_FIELD_NUMBER, bodySize(request));
                 writeNumber(
@@ -217,6 +225,8 @@ final class CommonFrames {
         private static final int COMMAND = tag(ClientRequestFrame.Propose.COMMAND_FIELD_NUMBER, BYTES);
         private static final int UPKEEP = tag(ClientRequestFrame.Propose.UPKEEP_FIELD_NUMBER, VARINT);
         private static final int TRACE_OF_PROPOSE = tag(ClientRequestFrame.Propose.TRACE_FIELD_NUMBER, BYTES);
+        private static final int TIMEOUT_OF_PROPOSE =
+                tag(ClientRequestFrame.Propose.TIMEOUT_MILLIS_FIELD_NUMBER, VARINT);
         private static final int READ = tag(ClientRequestFrame.READ_FIELD_NUMBER, BYTES);
         private static final int CONSISTENCY = tag(ClientRequestFrame.Read.CONSISTENCY_FIELD_NUMBER, VARINT);
         private static final int MIN_INDEX = tag(ClientRequestFrame.Read.MIN_INDEX_FIELD_NUMBER, VARINT);
@@ -256,7 +266,10 @@ final class CommonFrames {
             }
             next();
             ClientRequest request = isPropose
-                    ? new ClientRequest.Propose(bytes(COMMAND), number(UPKEEP) != 0, trace(TRACE_OF_PROPOSE))
+                    ? new ClientRequest.Propose(
+                            bytes(COMMAND),
+                            number(UPKEEP) != 0,
+                            CommandTimeout.attach(trace(TRACE_OF_PROPOSE), number(TIMEOUT_OF_PROPOSE)))
                     : read();
             return tag == NONE ? new Numbered<>(id, request) : null;
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -135,12 +136,12 @@ final class Admission {
         boolean isUpkeep = commands.get(from).isUpkeep();
         int maxBytes = options.maxCommandBytes();
         // A run is accepted as a whole, so it must be short beside what may wait for the state.
-        int maxLength = applier.maxBacklog() / RUNS_PER_BACKLOG;
+        int maxLength = applier.cost().maxBacklog() / RUNS_PER_BACKLOG;
         for (int i = from; i < commands.size(); i++) {
             ClientRequest.Propose command = commands.get(i);
             if (i - from >= maxLength
                     || command.isUpkeep() != isUpkeep
-                    || command.trace() != RequestTrace.NONE
+                    || (command.trace() != RequestTrace.NONE && !(command.trace() instanceof CommandTimeout))
                     || command.command().length > maxBytes) {
                 return i;
             }

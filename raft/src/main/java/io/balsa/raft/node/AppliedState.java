@@ -81,8 +81,8 @@ final class AppliedState {
         return nextDeadlineMillis;
     }
 
-    int maxBacklog() {
-        return cost.maxBacklog();
+    ApplyCost cost() {
+        return cost;
     }
 
     boolean isOnDisk() {
@@ -124,6 +124,7 @@ final class AppliedState {
     int applySome(List<LogEntry> some) {
         appliedNanos = clock.nanoTime();
         long movedNanos = clock.movedNanos();
+        long skipped = hosted == null ? 0 : hosted.skippedEntries();
         Activities.Call call = activities.begin(Part.APPLY, true);
         int count;
         try {
@@ -131,8 +132,9 @@ final class AppliedState {
         } finally {
             call.end();
         }
-        if (hosted != null && count > 0 && clock.movedNanos() == movedNanos) {
-            cost.applied(count, clock.nanoTime() - appliedNanos);
+        int commands = hosted == null ? 0 : count - (int) (hosted.skippedEntries() - skipped);
+        if (commands > 0 && clock.movedNanos() == movedNanos) {
+            cost.applied(commands, clock.nanoTime() - appliedNanos);
         }
         return count;
     }

@@ -282,9 +282,8 @@ final class Applier implements Task {
         return !queue.isEmpty();
     }
 
-    /** See {@link ApplyCost}. */
-    int maxBacklog() {
-        return state.maxBacklog();
+    ApplyCost cost() {
+        return state.cost();
     }
 
     Activities activities() {

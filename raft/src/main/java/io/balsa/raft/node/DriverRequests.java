@@ -4,7 +4,6 @@ import io.balsa.raft.core.CoreOptions;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.health.ApplyCost;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -54,6 +53,7 @@ final class DriverRequests {
     private final Long2ObjectHashMap<Request> handedOver = new Long2ObjectHashMap<>();
     private final MutableLong lastRequestId = new MutableLong(NO_REQUEST);
     private final ProposalDelay delay = new ProposalDelay(GATHERING_NANOS);
+    private final ProposalQueue waiting;
     private final ProposalBatcher proposals;
     private final ReadBatcher reads;
 
@@ -76,6 +76,7 @@ final class DriverRequests {
         this.clock = parts.clock();
         this.backpressure = backpressure;
         this.notLeader = notLeader;
+        this.waiting = new ProposalQueue(applier.cost());
         this.proposals = new ProposalBatcher(core, parts.appendedProposals(), delay, lastRequestId, tick);
         this.reads = new ReadBatcher(core, parts.applier(), lastRequestId, clock.nanoTime());
     }
@@ -101,11 +102,16 @@ final class DriverRequests {
                 continue;
             }
             if (request instanceof Proposal proposal) {
-                Optional<ClientResponse> rejection = proposal.isUpkeep() ? Optional.empty() : rejection();
-                if (rejection.isPresent()) {
-                    proposal.answer(rejection.get());
-                } else {
+                if (proposal.isUpkeep()) {
                     proposals.add(proposal, now);
+                } else if (!waitsForFollower() && waiting.mayBypass(proposal, backlog())) {
+                    propose(proposal, now);
+                } else {
+                    proposal.separate(single -> {
+                        if (!waiting.add(single, now)) {
+                            propose(single, now);
+                        }
+                    });
                 }
                 continue;
             }
@@ -117,20 +123,37 @@ final class DriverRequests {
         if (!held.isEmpty()) {
             held.removeIf(administration -> administration.sinceNanos != now && administer(administration, now));
         }
+        proposeWaiting(now);
         proposals.proposeWhenGathered(now);
         reads.ask(tick);
         return work;
     }
 
-    /** Only a leader is busy. A client that heard this from a follower would keep retrying there. */
-    private Optional<ClientResponse> rejection() {
-        if (core.role() != Role.LEADER) {
-            return Optional.empty();
+    private void proposeWaiting(long now) {
+        waiting.expire(now);
+        Proposal next;
+        while (!waitsForFollower() && (next = waiting.poll(backlog(), now)) != null) {
+            propose(next, now);
         }
-        long backlog = core.lastIndex() + proposals.waitingCommands() - applier.lastApplied();
-        return backlog >= applier.maxBacklog() || health.waitsForFollower()
-                ? Optional.of(ApplyCost.OVERLOADED)
-                : backpressure.rejection();
+    }
+
+    /** Only a leader is busy. A client that heard this from a follower would keep retrying there. */
+    private void propose(Proposal proposal, long now) {
+        Optional<ClientResponse> rejection = core.role() == Role.LEADER ? backpressure.rejection() : Optional.empty();
+        if (rejection.isPresent()) {
+            proposal.answer(rejection.get());
+        } else {
+            proposals.add(proposal, now);
+        }
+    }
+
+    /** How many entries are ahead of the next command. A follower has none, so its core redirects all commands at once. */
+    private long backlog() {
+        return core.role() == Role.LEADER ? core.lastIndex() + proposals.waitingCommands() - applier.lastApplied() : 0;
+    }
+
+    private boolean waitsForFollower() {
+        return core.role() == Role.LEADER && health.waitsForFollower();
     }
 
     /** Returns false if the request must wait. */
@@ -174,14 +197,15 @@ final class DriverRequests {
         reads.endOverdue(nowNanos);
     }
 
-    /** Whether a read or an administrator's request waits for the core. */
+    /** Whether a request waits for the core. */
     boolean isAnyInCore() {
-        return !handedOver.isEmpty() || !held.isEmpty() || !reads.isEmpty();
+        return !handedOver.isEmpty() || !held.isEmpty() || !reads.isEmpty() || !waiting.isEmpty();
     }
 
     long nanosUntilGathered(long nowNanos) {
         return Math.min(
-                proposals.nanosUntilGathered(nowNanos), held.isEmpty() ? Long.MAX_VALUE : DriverHealth.POLL_NANOS);
+                proposals.nanosUntilGathered(nowNanos),
+                held.isEmpty() && waiting.isEmpty() ? Long.MAX_VALUE : DriverHealth.POLL_NANOS);
     }
 
     void observeTraced() {

@@ -1,16 +1,19 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.CommandTrace;
 import io.balsa.raft.port.RequestTrace;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A client's command on its way through the node. {@link ProposalRun} has several. */
 class Proposal extends Request {
     private final byte[] command;
     private final boolean isUpkeep;
+    private final long timeoutMillis;
     /** Null for nearly all commands, which are not traced. */
     private final CommandTrace trace;
 
@@ -33,7 +36,10 @@ class Proposal extends Request {
         super(bytes, table);
         this.command = request.command();
         this.isUpkeep = request.isUpkeep();
-        this.trace = request.trace() != RequestTrace.NONE && request.trace() instanceof CommandTrace followed
+        this.timeoutMillis = CommandTimeout.millisOf(request.trace());
+        this.trace = timeoutMillis == 0
+                        && request.trace() != RequestTrace.NONE
+                        && request.trace() instanceof CommandTrace followed
                 ? followed
                 : null;
     }
@@ -41,6 +47,16 @@ class Proposal extends Request {
     @Override
     boolean isUpkeep() {
         return isUpkeep;
+    }
+
+    /** Passes on its commands as proposals of their own. Only before it is handed over. */
+    void separate(Consumer<Proposal> each) {
+        each.accept(this);
+    }
+
+    /** The timeout of its first command; 0 if it is unknown. */
+    long timeoutMillis() {
+        return timeoutMillis;
     }
 
     /** @param position below {@link #count} */

@@ -4,9 +4,11 @@ import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Commands that pass through the node as one request, and get consecutive log entries. They are answered in their order, as they are
@@ -39,6 +41,20 @@ final class ProposalRun extends Proposal {
     @Override
     int count() {
         return commands.size();
+    }
+
+    @Override
+    void separate(Consumer<Proposal> each) {
+        synchronized (this) {
+            if (answered == end) {
+                return;
+            }
+            answered = end;
+        }
+        // This only frees the capacity, which the commands then take one by one.
+        answer(new ClientResponse.Done());
+        RaftService separately = command -> table().admit(new Proposal((ClientRequest.Propose) command, table()), each);
+        separately.submitAll(commands, responses);
     }
 
     @Override

@@ -48,6 +48,7 @@ public final class GroupSessions {
     private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private final ByteBudget results = new ByteBudget(MAX_RESULT_BYTES);
     private volatile boolean isUsed;
+    private long skippedEntries;
 
     private final class Session {
         final DuplicateTable table = new DuplicateTable(results);
@@ -85,6 +86,17 @@ public final class GroupSessions {
 
     /** Takes the next entry of the log. Several may be taken before they are {@linkplain #respond responded to}, in the same order. */
     public Step take(LogEntry entry) {
+        Step step = stepOf(entry);
+        skippedEntries += step.entry.type() == EntryType.COMMAND ? 0 : 1;
+        return step;
+    }
+
+    /** How many of the entries that were taken had no command to execute, such as duplicates. */
+    public long skippedEntries() {
+        return skippedEntries;
+    }
+
+    private Step stepOf(LogEntry entry) {
         if (entry.type() != EntryType.COMMAND || !SessionCommand.isIn(entry.payload())) {
             return new Step(entry, null, null, 0);
         }

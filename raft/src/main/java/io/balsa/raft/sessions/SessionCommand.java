@@ -112,7 +112,7 @@ public record SessionCommand(boolean isOpen, long session, long sequence, long a
     }
 
     /** Reads the envelope of a payload that {@linkplain #isIn has one}. */
-    static SessionCommand of(byte[] payload) {
+    public static SessionCommand of(byte[] payload) {
         ByteBuffer header = ByteBuffer.wrap(payload).position(Long.BYTES);
         boolean isOpen = header.get() == OPEN;
         long session = header.getLong();

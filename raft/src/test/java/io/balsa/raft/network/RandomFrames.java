@@ -10,6 +10,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -114,7 +115,8 @@ final class RandomFrames {
     List<ClientRequest> everyRequest() {
         ReadConsistency consistency = any(ReadConsistency.class);
         return List.of(
-                new ClientRequest.Propose(bytes(), random.nextBoolean()),
+                new ClientRequest.Propose(
+                        bytes(), random.nextBoolean(), CommandTimeout.attach(RequestTrace.NONE, notNegative())),
                 new ClientRequest.Read(consistency, notNegative(), bytes(), positive()),
                 new ClientRequest.Propose(bytes(), random.nextBoolean(), trace()),
                 new ClientRequest.Read(consistency, notNegative(), bytes(), positive(), trace()),

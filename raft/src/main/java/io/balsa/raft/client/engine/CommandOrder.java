@@ -122,6 +122,11 @@ final class CommandOrder {
         return !isFirst;
     }
 
+    /** Called when the leader was silent only because it queues commands. Those that are held back here would lose their turn there. */
+    void reopen() {
+        maxSent = Integer.MAX_VALUE;
+    }
+
     /** @param isAnswered whether the cluster has decided on the command, by applying or rejecting it */
     void remove(WindowCall call, boolean isAnswered) {
         if (call == first && isAnswered) {

@@ -3,6 +3,7 @@ package io.balsa.raft.client.engine;
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.health.ApplyCost;
+import io.balsa.raft.health.CommandTimeout;
 import io.balsa.raft.port.Backoff;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -15,7 +16,7 @@ final class WindowCall extends Call<ClientResponse.Applied> {
     private static final String OUT_OF_ORDER = "an earlier command of the session has not arrived";
     private static final String BLOCKED = "the state machine can't execute it yet";
 
-    /** A busy leader queues about a second of work before its state, and the batch of a command may take another. */
+    /** Once a leader has rejected a command as too late, one with less time than this would probably be rejected too. */
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
     final Entrant entrant;
@@ -75,13 +76,19 @@ final class WindowCall extends Call<ClientResponse.Applied> {
         boolean isUpkeep = isRepeatable() && isUpkeep(entrant) && (!isOrdered || order.isPast(lastOrdinary));
         wasUpkeep |= isUpkeep;
         return new ClientRequest.Propose(
-                entrant.encode(sequence, after, Math.min(window.acknowledged(), sequence - 1)), isUpkeep, trace());
+                entrant.encode(sequence, after, Math.min(window.acknowledged(), sequence - 1)),
+                isUpkeep,
+                CommandTimeout.attach(trace(), hasFixedTimeout() ? ReadCall.toMillis(remainingNanos) : 0));
     }
 
     @Override
     ClientResponse interpret(String address, ClientResponse response) {
         givesUp = false;
         isOverloaded = response instanceof ClientResponse.Busy && response.equals(ApplyCost.OVERLOADED);
+        if (response instanceof ClientResponse.Busy && response.equals(ApplyCost.REPLACED)) {
+            order.reopen();
+            dispatcher.loop().execute(window::startWaiting);
+        }
         verdict = response instanceof ClientResponse.Applied applied ? entrant.judge(applied) : Entrant.Verdict.FINAL;
         if (verdict == Entrant.Verdict.FINAL) {
             return response;

@@ -3,6 +3,7 @@ package io.balsa.simulation;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.health.Activities;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
@@ -44,7 +45,7 @@ final class SickStates {
 
     private static class Counter extends CounterMachine implements Divergence.Source {
         final SickMember member;
-        private final GroupSessions sessions = new GroupSessions();
+        final GroupSessions sessions = new GroupSessions();
 
         Counter(SickMember member) {
             this.member = member;
@@ -109,6 +110,16 @@ final class SickStates {
         InMemory(SickMember member) {
             super(member);
         }
+
+        @Override
+        public long skippedEntries() {
+            return sessions.skippedEntries();
+        }
+
+        @Override
+        public Activities activities() {
+            return member.activities;
+        }
     }
 
     private static final class OnDisk extends Counter implements HostedMachine, Syncer {
@@ -118,6 +129,11 @@ final class SickStates {
             super(member);
             StoreDirectory directory = new StoreDirectory(member.group.directory.resolve(member.id.value()), this);
             machine = new DiskMachine<>(path -> new Store(member, path), directory, "group", "");
+        }
+
+        @Override
+        public long skippedEntries() {
+            return machine.sessions().skippedEntries();
         }
 
         @Override

@@ -89,7 +89,7 @@ final class CheckpointAttempt {
             copiedBytes = running.takenBytes(directory.store());
             space.require(copiedBytes, 0);
         } catch (Exception | Error e) {
-            if (DiskSpace.isShortage(e)) {
+            if (DiskSpace.isShortage(e) || running.hasTakenReserve()) {
                 problems.ranOutOfSpace(copiedBytes > 0 ? copiedBytes : running.usableAtStart());
             }
             StoreDirectory.deleteQuietly(files);

@@ -30,7 +30,10 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
     /** Whether this class, the operating system or SQLite has reported a lack of space. Java has no exception type for that. */
     static boolean isShortage(Throwable failure) {
         String text = failure + " " + failure.getCause();
-        return text.contains(NO_SPACE) || text.contains("No space left") || text.contains("disk is full");
+        return text.contains(NO_SPACE)
+                || text.contains("No space left")
+                || text.contains("disk is full")
+                || text.contains("SQLITE_FULL");
     }
 
     /** Claims the space for a copy until {@link #release}, or fails unless it fits beside the other claims. */

@@ -66,7 +66,7 @@ final class RunningCopy {
     }
 
     private boolean isFillingDisk() {
-        if (space.usableBytes().getAsLong() >= minUsableBytes) {
+        if (!hasTakenReserve()) {
             return false;
         }
         long bytes = StoreDirectory.sizeOf(files);
@@ -75,6 +75,10 @@ final class RunningCopy {
             grownNanos = System.nanoTime();
         }
         return System.nanoTime() - grownNanos < HUNG_NANOS;
+    }
+
+    boolean hasTakenReserve() {
+        return space.usableBytes().getAsLong() < minUsableBytes;
     }
 
     long usableAtStart() {

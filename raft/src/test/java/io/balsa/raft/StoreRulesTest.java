@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.Verifiable;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -84,6 +85,30 @@ class StoreRulesTest extends GroupFixture {
         start(builder);
     }
 
+    @ParameterizedTest
+    @CsvSource({"waited", "applied", "synced"})
+    void anEmptyDatabaseStartsAfterAnEarlierVersionHasOpenedIt(String before) throws Exception {
+        RaftGroup.Builder<Database> builder =
+                before.equals("waited") ? builder().join() : builder();
+        try (RaftGroup<Database> group = start(builder)) {
+            if (!before.equals("waited")) {
+                group.awaitReady(TIMEOUT);
+            }
+            if (before.equals("synced")) {
+                get(group.snapshotNow());
+            }
+        }
+        // Every release deletes these at its start.
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(state(""), "checkpoint-*")) {
+            for (Path leftover : leftovers) {
+                Files.delete(leftover);
+            }
+        }
+        Files.writeString(state("store/header"), "opened again");
+
+        start(builder);
+    }
+
     @Test
     void anEmptyDatabaseRestartsInItsPlace() {
         start(builder().join()).close();
@@ -98,9 +123,8 @@ class StoreRulesTest extends GroupFixture {
         RaftGroup<Database> group = start(builder());
         get(group.propose(command("tea")));
         for (int crash = 0; crash < 2; crash++) {
-            byte[] whileOpen = Files.readAllBytes(state("began-empty"));
             group.close();
-            Files.write(state("began-empty"), whileOpen);
+            Files.delete(state("checkpoint-closed"));
             Files.writeString(state("store/words"), "\n" + "x".repeat(bytes));
 
             group = start(builder());
@@ -132,7 +156,7 @@ class StoreRulesTest extends GroupFixture {
         }
     }
 
-    private static boolean run(String... command) throws InterruptedException {
+    static boolean run(String... command) throws InterruptedException {
         try {
             return new ProcessBuilder(command).start().waitFor() == 0;
         } catch (IOException notInstalled) {
@@ -141,12 +165,10 @@ class StoreRulesTest extends GroupFixture {
     }
 
     private void assertRestartsAfterACrash() throws Exception {
-        byte[] whileOpen;
         try (RaftGroup<Database> group = start(builder())) {
             get(group.propose(command("tea")));
-            whileOpen = Files.readAllBytes(state("began-empty"));
         }
-        Files.write(state("began-empty"), whileOpen);
+        Files.delete(state("checkpoint-closed"));
         try (RaftGroup<Database> group = start(builder())) {
             assertThat(wordsOf(group)).containsExactly("tea");
         }

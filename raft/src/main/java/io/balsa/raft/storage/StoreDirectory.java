@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * <caption>Its content</caption>
  * <tr><td>{@code store}<td>the application's store
  * <tr><td>{@code began-empty}<td>shows that the store was empty when it was first opened; see {@link StoreOrigin}
+ * <tr><td>{@code checkpoint-closed}<td>the checksum of a small store, while it is closed
  * <tr><td>{@code store.unused-<n>}<td>a store without a position, which was rebuilt from the log
  * <tr><td>{@code checkpoint-<n>}<td>a checkpoint that is being made or sent, or a received one that the store tries
  * <tr><td>{@code incoming-<id>}<td>the received part of a checkpoint
@@ -80,7 +81,9 @@ public final class StoreDirectory {
         }
         syncer.forceDirectory(root);
         for (Path left : SnapshotFiles.list(root, "{" + CHECKPOINT + "*," + RECEIVED + "*}")) {
-            delete(left);
+            if (!left.equals(checksumAtClose())) {
+                delete(left);
+            }
         }
         for (Path part : SnapshotFiles.list(root, INCOMING + "*")) {
             if (SnapshotFiles.indexOf(Path.of(part.getFileName().toString().substring(INCOMING.length())))
@@ -88,6 +91,11 @@ public final class StoreDirectory {
                 delete(part);
             }
         }
+    }
+
+    /** It is named like a checkpoint, so that earlier versions delete it before they open the store and change its files. */
+    Path checksumAtClose() {
+        return root.resolve(CHECKPOINT + "closed");
     }
 
     Path beganEmpty() {

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Who has written the files of a closed store. That matters if it has applied no command: it is empty then, or holds data that is not in the log.
- * An empty database has files too, so a member records their checksum in {@code began-empty} while its store is closed.
+ * An empty database has files too, so a member records their checksum while its store is closed.
  */
 enum StoreOrigin {
     NO_FILES,
@@ -23,7 +23,7 @@ enum StoreOrigin {
     OWN,
     /** They were there before the first start, or have changed since the store was closed. */
     FOREIGN,
-    /** No checksum was recorded, as after a crash. */
+    /** No checksum was recorded, as after a crash or a rollback to an earlier version. */
     UNKNOWN;
 
     private static final Log LOG = Log.of(StoreOrigin.class);
@@ -39,7 +39,9 @@ enum StoreOrigin {
         } else if (!Files.exists(directory.beganEmpty())) {
             return FOREIGN;
         }
-        byte[] recorded = Files.readAllBytes(directory.beganEmpty());
+        // Release 3e736401 keeps the checksum in the second file.
+        byte[] recorded = Files.readAllBytes(
+                Files.exists(directory.checksumAtClose()) ? directory.checksumAtClose() : directory.beganEmpty());
         if (recorded.length == 0) {
             return UNKNOWN;
         }
@@ -49,7 +51,11 @@ enum StoreOrigin {
     /** Records the files of a store that this member has closed. */
     static void remember(StoreDirectory directory) {
         try {
-            write(directory, checksum(directory));
+            byte[] checksum = checksum(directory);
+            if (checksum.length > 0 && Files.exists(directory.beganEmpty())) {
+                write(directory, directory.checksumAtClose(), checksum);
+                directory.syncer().forceDirectory(directory.checksumAtClose().getParent());
+            }
         } catch (IOException e) {
             LOG.debug("the next start treats {} as after a crash", directory.store(), e);
         }
@@ -57,17 +63,19 @@ enum StoreOrigin {
 
     /** Drops the record, since an open store changes its files. */
     static void forget(StoreDirectory directory) throws IOException {
-        write(directory, NONE);
+        if (Files.deleteIfExists(directory.checksumAtClose())) {
+            directory.syncer().forceDirectory(directory.checksumAtClose().getParent());
+        }
+        if (Files.exists(directory.beganEmpty()) && Files.size(directory.beganEmpty()) > 0) {
+            write(directory, directory.beganEmpty(), NONE);
+        }
     }
 
-    private static void write(StoreDirectory directory, byte[] checksum) throws IOException {
-        Path file = directory.beganEmpty();
-        if (Files.exists(file) && !Arrays.equals(Files.readAllBytes(file), checksum)) {
-            try (FileChannel channel =
-                    FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-                channel.write(ByteBuffer.wrap(checksum));
-                directory.syncer().force(channel, file);
-            }
+    private static void write(StoreDirectory directory, Path file, byte[] checksum) throws IOException {
+        try (FileChannel channel = PrivateFiles.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            channel.write(ByteBuffer.wrap(checksum));
+            directory.syncer().force(channel, file);
         }
     }
 

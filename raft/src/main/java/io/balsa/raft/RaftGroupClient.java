@@ -188,6 +188,7 @@ public final class RaftGroupClient implements AutoCloseable {
             }
             return name -> RaftClient.builder()
                     .addresses(addresses)
+                    .moreAddresses(isShared ? links::hostsThatServed : List::of)
                     .connector(member -> links.to(member, name))
                     .batchOn(threads.taskLoop()::execute)
                     .timer(timer.shared())

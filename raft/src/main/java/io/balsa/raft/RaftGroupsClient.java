@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * A client of all groups of {@link RaftGroups}, from {@link RaftGroupClient.Builder#openAll}. The groups share its threads, and one connection per
- * host. Thread-safe.
+ * host. An idle group also finds the hosts that have served the others. Thread-safe.
  */
 public final class RaftGroupsClient implements AutoCloseable {
     private final Function<String, RaftClient.Builder> connections;

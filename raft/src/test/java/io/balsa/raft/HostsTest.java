@@ -272,6 +272,28 @@ class HostsTest {
     }
 
     @Test
+    void aClientFindsItsIdleGroupsAfterAllHostsWereReplaced() {
+        List<String> first = List.of("n1");
+        RaftGroups n1 = open("n1", first);
+        List.of("busy", "idle", "unused")
+                .forEach(group -> n1.create(group, first).join());
+        try (RaftGroupsClient client = RaftGroupClient.builder(addresses.get("n1"))
+                .requestTimeout(TestTimeouts.DEFAULT)
+                .openAll()) {
+            client.group("idle").propose(Words.command("tea=1")).join();
+            open("n2", first, RaftGroups.Builder::join);
+            n1.hosts().replace("n1", "n2").join();
+            client.group("busy").propose(Words.command("tea=1")).join();
+            close("n1");
+
+            for (String group : List.of("idle", "unused")) {
+                client.group(group).propose(Words.command("tea=2")).join();
+                assertThat(tea("n2", group)).isEqualTo("2");
+            }
+        }
+    }
+
+    @Test
     void allGroupsAreSavedAndOneIsRestoredWhileTheHostsRun() throws IOException {
         RaftGroups n1 = threeHostsWithTea();
         n1.create("b", List.of("n2")).join();

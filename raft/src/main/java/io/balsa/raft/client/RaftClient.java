@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -68,6 +69,7 @@ public final class RaftClient implements AutoCloseable {
         Random random = builder.seed.isPresent() ? new Random(builder.seed.getAsLong()) : new Random();
         Endpoints endpoints = new Endpoints(
                 known,
+                builder.moreAddresses,
                 builder.services,
                 builder.connector,
                 builder.preferred.orElse(null),
@@ -272,12 +274,22 @@ public final class RaftClient implements AutoCloseable {
         private Optional<Timer> timer = Optional.empty();
         private CallTracing tracing = CallTracing.NONE;
         private Executor loop;
+        private Supplier<List<String>> moreAddresses = List::of;
 
         private Builder() {}
 
         /** The first servers to try, each as {@code host:port}. Their hints may lead to other servers. */
         public Builder addresses(List<String> value) {
             addresses.addAll(value);
+            return this;
+        }
+
+        /**
+         * Further servers that were found since, best first, in case the first ones have been replaced. The client asks for them whenever it
+         * looks for a server, on any thread, so this must not block. Default: none.
+         */
+        public Builder moreAddresses(Supplier<List<String>> value) {
+            moreAddresses = Objects.requireNonNull(value, "moreAddresses");
             return this;
         }
 

@@ -11,12 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Carries the requests that the groups of a host send to their leaders, over one connection per other host. Thread-safe. */
 public final class GroupLinks implements AutoCloseable {
     private final BiFunction<HostAndPort, String, NettyRaftService> connector;
     private final Map<String, NettyRaftService> shared = new HashMap<>();
     private volatile Function<String, BooleanSupplier> sharesConnections = address -> () -> false;
+    private volatile List<String> serving = List.of();
     private boolean isClosed;
 
     /** @param connector creates a connection to a group at an address */
@@ -37,6 +39,15 @@ public final class GroupLinks implements AutoCloseable {
     /** A link to one group of a host. Closing it leaves the shared connection open. */
     public RaftConnection to(String address, String group) {
         return new Link(address, group);
+    }
+
+    /** The hosts that have served any group, newest first. Each of them redirects the clients of the other groups. */
+    public List<String> hostsThatServed() {
+        return serving;
+    }
+
+    private synchronized void served(String address) {
+        serving = Stream.concat(Stream.of(address), serving.stream()).distinct().toList();
     }
 
     private synchronized NettyRaftService sharedTo(String address) {
@@ -60,12 +71,15 @@ public final class GroupLinks implements AutoCloseable {
 
     /** Chooses per request, since the other host may be upgraded at any time. Neither service connects before its first request. */
     private final class Link implements RaftConnection {
+        private final String address;
         private final String group;
         private final BooleanSupplier isShared;
         private final NettyRaftService common;
         private final NettyRaftService own;
+        private volatile boolean hasServed;
 
         Link(String address, String group) {
+            this.address = address;
             this.group = group;
             this.isShared = sharesConnections.apply(address);
             this.common = sharedTo(address);
@@ -74,7 +88,21 @@ public final class GroupLinks implements AutoCloseable {
 
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
-            return isShared.getAsBoolean() ? common.submitTo(group, request) : own.submit(request);
+            CompletableFuture<ClientResponse> response =
+                    isShared.getAsBoolean() ? common.submitTo(group, request) : own.submit(request);
+            if (!hasServed) {
+                CompletableFuture<?> unused = response.thenAccept(this::note);
+            }
+            return response;
+        }
+
+        /** A status does not count, since clients also probe addresses that may belong to another cluster. */
+        private void note(ClientResponse response) {
+            if (!hasServed
+                    && (response instanceof ClientResponse.Applied || response instanceof ClientResponse.Answer)) {
+                hasServed = true;
+                served(address);
+            }
         }
 
         @Override

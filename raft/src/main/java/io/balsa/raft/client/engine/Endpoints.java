@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The servers that a client knows, the connections to them, and the one that it believes to be the leader. Owned by the loop. */
 public final class Endpoints {
@@ -29,6 +30,7 @@ public final class Endpoints {
     private static final long RETRY_SILENT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final List<String> known;
+    private final Supplier<List<String>> found;
     private final Function<String, RaftService> connector;
     private final Map<String, RaftService> given;
     private final String preferred;
@@ -56,6 +58,7 @@ public final class Endpoints {
 
     /**
      * @param known the addresses of the first servers, at least one
+     * @param found the servers that others have found since, best first
      * @param given the services of some of these addresses; not closed by this object
      * @param connector creates the service for any other address; must not block
      * @param preferred the server to try first for reads that need no leader; null for any
@@ -64,11 +67,13 @@ public final class Endpoints {
      */
     public Endpoints(
             Set<String> known,
+            Supplier<List<String>> found,
             Map<String, RaftService> given,
             Function<String, RaftService> connector,
             String preferred,
             int offset) {
         this.known = List.copyOf(known);
+        this.found = found;
         this.given = Map.copyOf(given);
         this.connector = connector;
         this.preferred = preferred;
@@ -206,7 +211,8 @@ public final class Endpoints {
                 && (given.containsKey(address)
                         || known.contains(address)
                         || connected.containsKey(address)
-                        || connected.size() < known.size() + learned.size() + MAX_HINTED);
+                        || connected.size()
+                                < known.size() + learned.size() + found.get().size() + MAX_HINTED);
     }
 
     /** The servers to try, best first. */
@@ -225,6 +231,14 @@ public final class Endpoints {
         for (String address : learned) {
             if (!address.equals(first)) {
                 candidates.add(address);
+            }
+        }
+        // Any server leads to the leader, and each retired one may cost a timeout. Other reads stay spread over the
+        // known ones.
+        int position = needsLeader ? candidates.indexOf(first) + 1 : candidates.size();
+        for (String address : found.get()) {
+            if (!candidates.contains(address)) {
+                candidates.add(position++, address);
             }
         }
         return candidates;

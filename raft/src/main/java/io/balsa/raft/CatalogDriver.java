@@ -117,8 +117,8 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         thread = new ScheduledThreadPoolExecutor(
                 1, DaemonThreads.named("balsa-catalog-" + self), new ThreadPoolExecutor.DiscardPolicy());
         workers = Executors.newCachedThreadPool(DaemonThreads.named("balsa-replicas-" + self));
-        restores = files.map(there -> new HostRestores(
-                description.settings, there, catalog, calls, this, groups::prepareTrial, this::execute));
+        restores = files.map(
+                there -> new HostRestores(description.settings, there, catalog, calls, this, groups, this::execute));
     }
 
     // The ticks run until this object is closed.

@@ -88,7 +88,7 @@ final class GroupAssembly<M> {
         this.replica = replica;
     }
 
-    /** Loads the state from its latest snapshot, as a node's start does, and closes it. No node may use it afterwards. */
+    /** Loads the state from its latest snapshot, as a node's start does, and closes it if it is on disk. */
     void load(LogStorage log, SnapshotStorage snapshots) throws IOException {
         try (SnapshotStorage opened = machine.open(log, snapshots);
                 InputStream state = opened.read(opened.latest().orElseThrow())) {
@@ -126,9 +126,11 @@ final class GroupAssembly<M> {
      * Starts to serve the group.
      *
      * @param node a node that is already started
+     * @param hosting adds the requests that a host of many groups serves
      * @param close closes everything
      */
-    RaftGroup<M> begin(RaftNode node, RaftOptions options, GroupPeers peers, Runnable close) {
+    RaftGroup<M> begin(
+            RaftNode node, RaftOptions options, GroupPeers peers, UnaryOperator<RaftService> hosting, Runnable close) {
         if (machine.allowsConcurrentReads()) {
             reads.runOn(
                     parts.keep(
@@ -153,7 +155,7 @@ final class GroupAssembly<M> {
                         peers.transports().memberMessages(),
                         group,
                         new GroupMarkers(node, replica.sessions(), () -> support.response(0))));
-        port.clients().begin(group, serviceOf(node, verifier.before(node), options, support));
+        port.clients().begin(group, serviceOf(node, hosting.apply(verifier.before(node)), options, support));
         // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));

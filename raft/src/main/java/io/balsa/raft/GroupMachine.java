@@ -43,6 +43,9 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     private final LeaderListeners listeners;
     private final LocalReplica verified;
 
+    /** Whether the state has the next snapshot already; see {@link Replica#isLoaded}. */
+    private boolean isLoaded;
+
     /** @param name the member in messages */
     GroupMachine(
             String name,
@@ -62,6 +65,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
         this.activities = activities;
         this.listeners = listeners;
         this.verified = verified;
+        this.isLoaded = replica.isLoaded();
     }
 
     @Override
@@ -137,7 +141,10 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     @Override
     public void restore(InputStream input) throws IOException {
         verified.restoring();
-        if (isOnDisk()) {
+        if (isLoaded) {
+            isLoaded = false;
+            input.transferTo(OutputStream.nullOutputStream());
+        } else if (isOnDisk()) {
             restoreState(input);
         } else {
             // Clients of a former generation may be ahead of their sessions, and must open new ones.

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -16,20 +17,20 @@ public final class GroupSetup {
     private final String name;
     private final Map<String, String> properties;
     private final GroupDescription<?> description;
-    private final Optional<Path> directory;
 
-    Supplier<Replica<?>> newReplica;
+    /** Takes the replica's data directory. */
+    Function<Optional<Path>, Replica<?>> newReplica;
+
     /** Null unless the state was given as an object. */
     StateMachine machine;
 
     UnaryOperator<RaftOptions.Builder> options = UnaryOperator.identity();
     Consumer<RaftGroup<?>> onStart = replica -> {};
 
-    GroupSetup(String name, Map<String, String> properties, GroupDescription<?> description, Optional<Path> directory) {
+    GroupSetup(String name, Map<String, String> properties, GroupDescription<?> description) {
         this.name = name;
         this.properties = properties;
         this.description = description;
-        this.directory = directory;
     }
 
     /** The name of the group. */
@@ -45,21 +46,21 @@ public final class GroupSetup {
     /** Like {@link RaftGroup.Builder#state}. */
     public GroupSetup state(Supplier<? extends ReplicatedState> newState) {
         Objects.requireNonNull(newState, "state");
-        newReplica = () -> Replica.of(newState);
+        newReplica = directory -> Replica.of(newState);
         return this;
     }
 
     /** Like {@link RaftGroup.Builder#diskState}. */
     public GroupSetup diskState(DiskState.Opener<? extends DiskState> opener) {
         Objects.requireNonNull(opener, "opener");
-        newReplica = () -> Replica.onDisk(opener, description, name, directory);
+        newReplica = directory -> Replica.onDisk(opener, description, name, directory);
         return this;
     }
 
     /** Like {@link RaftGroup.Builder#stateMachine}. */
     public GroupSetup stateMachine(StateMachine machine) {
         this.machine = Objects.requireNonNull(machine, "stateMachine");
-        newReplica = () -> Replica.of(machine);
+        newReplica = directory -> Replica.of(machine);
         return this;
     }
 

@@ -20,6 +20,7 @@ import io.balsa.raft.catalog.HostCalls;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Incarnation;
+import io.balsa.raft.catalog.ReplicaService;
 import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
@@ -73,7 +74,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Holds the parts that the groups of a process share, and starts each group. */
-final class GroupsHost implements AutoCloseable {
+final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     private static final Log LOG = Log.of(GroupsHost.class);
 
     /** The queues of one group among many are smaller than those of a group that has the process for itself. */
@@ -109,6 +110,9 @@ final class GroupsHost implements AutoCloseable {
 
     /** Why {@link #startAutomatically} has failed. */
     private final Map<String, Throwable> failures = new ConcurrentHashMap<>();
+
+    /** From the trial of a restore to the group's next start. */
+    private final Map<String, TriedSetup> tried = new ConcurrentHashMap<>();
 
     private volatile boolean isClosed;
 
@@ -332,8 +336,17 @@ final class GroupsHost implements AutoCloseable {
             return;
         }
         try {
-            GroupSetup setup = setUp(group, entry.get().incarnation(), directoryOf(group));
-            start(group, setup.newReplica.get(), setup.options, setup.onStart);
+            Optional<TriedSetup> trial = Optional.ofNullable(tried.remove(group));
+            Optional<Replica<?>> loaded = trial.flatMap(TriedSetup::loaded);
+            if (loaded.isPresent() && !trial.get().order().isFor(entry.get())) {
+                TriedSetup.discard(loaded.get());
+                loaded = Optional.empty();
+            }
+            GroupSetup setup = trial.filter(last -> last.fits(entry.get()))
+                    .map(TriedSetup::setup)
+                    .orElseGet(() -> setUp(group, entry.get().incarnation()));
+            Replica<?> replica = loaded.orElseGet(() -> setup.newReplica.apply(directoryOf(group)));
+            start(group, replica, setup.options, setup.onStart);
         } catch (RuntimeException | LinkageError | AssertionError failure) {
             if (!isClosed
                     && !groups.containsKey(group)
@@ -350,8 +363,8 @@ final class GroupsHost implements AutoCloseable {
         }
     }
 
-    private GroupSetup setUp(String group, Incarnation incarnation, Optional<Path> directory) {
-        GroupSetup setup = new GroupSetup(group, incarnation.givenProperties(), description, directory);
+    private GroupSetup setUp(String group, Incarnation incarnation) {
+        GroupSetup setup = new GroupSetup(group, incarnation.givenProperties(), description);
         eachGroup.orElseThrow().accept(setup);
         if (setup.newReplica == null) {
             throw new IllegalStateException("eachGroup(…) has given it no state");
@@ -375,8 +388,9 @@ final class GroupsHost implements AutoCloseable {
         return List.copyOf(failed.values());
     }
 
-    /** See {@link HostRestores.Trial}. The replica stops, since an application need not support two states of a group at once. */
-    Runnable prepareTrial(String group, Restore order, Path directory) {
+    /** The replica stops, since an application need not support two states of a group at once. */
+    @Override
+    public Runnable prepareTrial(String group, Restore order, Path directory) {
         if (eachGroup.isEmpty() || driver.catalog.isUnused(group)) {
             // The state is unknown until the application starts the group, or there is no group to protect.
             return () -> {};
@@ -385,14 +399,34 @@ final class GroupsHost implements AutoCloseable {
             retire(group);
         }
         driver.replaced.ifPresent(kept -> kept.checkSpace(group));
-        GroupSetup setup = setUp(group, order.wanted(), Optional.of(directory));
+        Optional.ofNullable(tried.get(group)).ifPresent(earlier -> discardTrial(group, earlier.order()));
+        GroupSetup setup = setUp(group, order.wanted());
+        tried.put(group, new TriedSetup(order, setup, Optional.empty()));
         description.checkedOptions(defaults(), setup.options);
-        if (setup.machine != null && setup.machine == setUp(group, order.wanted(), Optional.of(directory)).machine) {
-            // A trial would use up the application's only object. The replaced data is kept all the same.
+        if (setup.machine != null && UsedStates.wasUsed(setup.machine)) {
+            // The application has one object per process, so the restored replica starts with the next process.
             return () -> {};
         }
-        Replica<?> replica = UsedStates.start(setup.newReplica.get(), unused -> unused);
-        return () -> load(group, order.wanted().initial().voters().get(0), directory, replica);
+        Replica<?> replica = UsedStates.start(setup.newReplica.apply(Optional.of(directory)), unused -> unused);
+        return () -> {
+            try {
+                load(group, order.wanted().initial().voters().get(0), directory, replica);
+            } catch (RuntimeException | Error failure) {
+                TriedSetup.discard(replica);
+                throw failure;
+            }
+            if (replica.store().isEmpty()) {
+                tried.put(group, new TriedSetup(order, setup, Optional.of(replica.asLoaded())));
+            }
+        };
+    }
+
+    @Override
+    public void discardTrial(String group, Restore order) {
+        TriedSetup trial = tried.get(group);
+        if (trial != null && trial.order().equals(order) && tried.remove(group, trial)) {
+            trial.loaded().ifPresent(TriedSetup::discard);
+        }
     }
 
     private void load(String group, NodeId id, Path path, Replica<?> replica) {
@@ -494,7 +528,16 @@ final class GroupsHost implements AutoCloseable {
         own.keep("node", () -> host.stop(wireName));
         directoryOf(group).ifPresent(kind::recordIn);
         own.keep("clients", () -> port.clients().end(group));
-        RaftGroup<M> started = assembly.begin(node, options, peers, () -> end(group, member));
+        RaftGroup<M> started = assembly.begin(
+                node,
+                options,
+                peers,
+                service -> new ReplicaService(
+                        service,
+                        () -> driver.catalog.definitionOf(group, assembly.appliedMembers()),
+                        node::members,
+                        Restore.isRebuilt(entry.incarnation())),
+                () -> end(group, member));
         onStart.accept(started);
         failures.remove(group);
         member.start.complete(Optional.of(
@@ -632,6 +675,7 @@ final class GroupsHost implements AutoCloseable {
         RaftGroup.closeUninterrupted(() -> {
             endAll();
             driver.close();
+            tried.forEach((group, trial) -> discardTrial(group, trial.order()));
             parts.close();
         });
     }

@@ -51,6 +51,14 @@ public final class Hosts {
     }
 
     /**
+     * The restored groups that work, but have fewer voters than before their restore, as this host sees them. The texts are for people. May wait
+     * for the disk.
+     */
+    public List<String> warnings() {
+        return List.copyOf(HostsView.of(own.catalog()).warnings());
+    }
+
+    /**
      * Connects to a running host, and waits until a majority knows it. A host that was drained or removed takes replicas again.
      *
      * @param address {@code host:port}

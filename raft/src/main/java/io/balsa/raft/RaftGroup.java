@@ -548,7 +548,7 @@ public final class RaftGroup<M> implements AutoCloseable {
                     replica.kindIn(settings.dataDirectory()),
                     builder -> assembly.describe(
                             builder.transport(transport.apply(connections)), options, UnaryOperator.identity()));
-            return assembly.begin(node, options, peers, parts::close);
+            return assembly.begin(node, options, peers, service -> service, parts::close);
         }
     }
 }

@@ -191,6 +191,9 @@ public final class RaftGroups implements AutoCloseable {
      * <b>Replaces a group on all hosts,</b> if it exists, by one that starts on this host from a backup, with its current properties. Its former
      * hosts then get replicas again. It needs what {@link #delete} needs.
      *
+     * <p>Under an unused name, the group gets the properties and the number of voters in the backup. This host is one of them, and the others are
+     * its former hosts, or substitutes for those that this cluster lacks. {@link Hosts#warnings} reports it if there are too few.
+     *
      * <p>If the group exists, this host first stops its own replica, and opens the backup with a state from {@link Builder#eachGroup}. If that fails, the replica
      * restarts, and the group is unchanged. Otherwise each host moves its replica to {@code replaced/group-NAME/latest} in its data directory.
      *
@@ -269,8 +272,8 @@ public final class RaftGroups implements AutoCloseable {
          * Makes this host start its replicas by itself: those in its data directory during {@link #open}, and new ones when a group is created on
          * it or moves to it. It also erases a replica that was removed from its group.
          *
-         * @param setup gives a replica its state and its options, such as {@code group -> group.state(Prices::new)}. It is called before each start,
-         *     and to try the data of a {@linkplain RaftGroups#restore restore}, for several groups at the same time. If it throws, only that replica fails
+         * @param setup gives a replica its state and its options, such as {@code group -> group.state(Prices::new)}. It is called once before each
+         *     start, or before the trial of a {@linkplain RaftGroups#restore restore} that precedes it, for several groups at the same time. If it throws, only that replica fails
          */
         public Builder eachGroup(Consumer<GroupSetup> setup) {
             eachGroup = Optional.of(setup);

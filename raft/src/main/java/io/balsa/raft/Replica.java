@@ -22,17 +22,22 @@ import java.util.function.Supplier;
  * @param machine the state machine for the node
  * @param sessions which a state on disk applies itself, and {@link GroupMachine} otherwise
  * @param store runs an action on a state on disk, from any thread, unless it is closed; empty for a state in memory
+ * @param isLoaded whether the trial of a restore has given it the snapshot from which its node starts
  */
 record Replica<M>(
-        Supplier<M> state, StateMachine machine, GroupSessions sessions, Optional<Predicate<Consumer<M>>> store) {
+        Supplier<M> state,
+        StateMachine machine,
+        GroupSessions sessions,
+        Optional<Predicate<Consumer<M>>> store,
+        boolean isLoaded) {
     /** @param newState returns a new, empty state at each call */
     static <M extends ReplicatedState> Replica<M> of(Supplier<? extends M> newState) {
         ReplicatedStateMachine<M> machine = new ReplicatedStateMachine<>(newState);
-        return new Replica<>(machine::state, machine, new GroupSessions(), Optional.empty());
+        return new Replica<>(machine::state, machine, new GroupSessions(), Optional.empty(), false);
     }
 
     static <M extends StateMachine> Replica<M> of(M machine) {
-        return new Replica<>(() -> machine, machine, new GroupSessions(), Optional.empty());
+        return new Replica<>(() -> machine, machine, new GroupSessions(), Optional.empty(), false);
     }
 
     /**
@@ -49,7 +54,12 @@ record Replica<M>(
                 GroupLayout.storeOf(data),
                 GroupLayout.storeOwner(description.settings.clusterId, group),
                 description.wayOut());
-        return new Replica<>(machine::store, machine, machine.sessions(), Optional.of(machine::readConcurrently));
+        return new Replica<>(
+                machine::store, machine, machine.sessions(), Optional.of(machine::readConcurrently), false);
+    }
+
+    Replica<M> asLoaded() {
+        return new Replica<>(state, machine, sessions, store, true);
     }
 
     /** Whether the application has given a {@link StateMachine}, which answers queries itself. */

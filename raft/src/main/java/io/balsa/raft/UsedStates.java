@@ -21,8 +21,8 @@ final class UsedStates {
      * @throws IllegalArgumentException if the object was used before
      */
     static <M, T> T start(Replica<M> replica, Function<Replica<M>, T> start) {
-        if (replica.store().isPresent()) {
-            // A store says itself which commands it has.
+        if (replica.store().isPresent() || replica.isLoaded()) {
+            // A store says itself which commands it has, and a trial has registered its state.
             return start.apply(replica);
         }
         M state = replica.state().get();
@@ -39,10 +39,16 @@ final class UsedStates {
         }
     }
 
+    static boolean wasUsed(Object state) {
+        synchronized (USED) {
+            return USED.stream().anyMatch(used -> used.get() == state);
+        }
+    }
+
     private static void use(Object state) {
         synchronized (USED) {
             USED.removeIf(used -> used.get() == null);
-            if (USED.stream().anyMatch(used -> used.get() == state)) {
+            if (wasUsed(state)) {
                 throw new IllegalArgumentException(
                         "this " + state.getClass().getSimpleName()
                                 + " was the state of a node before, and may already contain its commands; use a new object for each start");

@@ -4,14 +4,19 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -325,14 +331,16 @@ class FailedRestoresTest {
     @Tag("full")
     void theFormerDataOutlastsRestoresThatFailAfterTheirTrial(Kind kind) {
         start(THREE, kind, kind);
-        AtomicInteger opened = new AtomicInteger();
-        onLegacy = host -> failIf(opened.incrementAndGet() % 2 == 0);
+        onSetup = group -> group.onStart(replica -> {
+            throw new IllegalStateException(UNSUPPORTED);
+        });
         for (int i = 0; i < 3; i++) {
             assertFails(restore("n1", "b.backup"), OutcomeUnknownException.class, UNSUPPORTED);
         }
         assertThat(problems("n1")).contains(UNSUPPORTED);
         awaitProblem("n2", "has 1 of the 3 voters");
 
+        onSetup = group -> {};
         restore("n1", "n1/replaced/group-a/earlier").join();
         assertAllServe("tea buttermilk");
     }
@@ -445,6 +453,138 @@ class FailedRestoresTest {
         n1.restore(name, data.resolve("a.backup")).join();
         assertThat(replica("n1", name).read(any -> prebuilt.state().get()).join())
                 .isEqualTo("tea");
+    }
+
+    /** Takes the resource as it is constructed, and releases it if it is closed. */
+    private StateMachine exclusiveMachine(Semaphore resource, StateMachine machine) {
+        assertThat(resource.tryAcquire()).as("the resource is free").isTrue();
+        Class<?>[] types = {StateMachine.class, AutoCloseable.class};
+        return (StateMachine) Proxy.newProxyInstance(getClass().getClassLoader(), types, (self, method, arguments) -> {
+            if (method.getName().equals("close")) {
+                resource.release();
+                return null;
+            }
+            try {
+                return method.invoke(machine, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        });
+    }
+
+    @Test
+    void aMachineWithAnExclusiveResourceIsTriedAndRestored() {
+        RaftGroups n1 = start(ONE, Kind.MEMORY, Kind.MEMORY);
+        Semaphore resource = new Semaphore(1);
+        Map<String, ReplicatedStateMachine<InMemory>> machines = new ConcurrentHashMap<>();
+        onSetup = group -> {
+            machines.put("a", new ReplicatedStateMachine<>(() -> new InMemory("n1")));
+            group.stateMachine(exclusiveMachine(resource, machines.get("a")));
+        };
+        Supplier<String> text = () ->
+                replica("n1", "a").read(any -> machines.get("a").state().get()).join();
+        n1.recover("a").join();
+        assertThat(text.get()).isEqualTo("tea buttermilk");
+
+        // The application releases what its running replica holds.
+        resource.release();
+        onLegacy = host -> failIf(true);
+        assertFails(restore("n1", "b.backup"), NotAppliedException.class, UNSUPPORTED);
+        assertThat(text.get()).isEqualTo("tea buttermilk");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTrialAndTheStartAfterItShareOneSetup(Kind kind) {
+        start(ONE, kind, kind);
+        AtomicInteger setups = new AtomicInteger();
+        onSetup = group -> setups.incrementAndGet();
+        onLegacy = host -> failIf(true);
+        assertFails(restore("n1", "b.backup"), NotAppliedException.class, UNSUPPORTED);
+        restore("n1", "a.backup").join();
+        assertAllServe("tea");
+        assertThat(setups).hasValue(2);
+    }
+
+    @Test
+    void aRecoveryWithoutASnapshotAppliesEachCommandOnce() {
+        listed = ONE;
+        RaftGroups n1 = open("n1");
+        n1.create("a", ONE).join();
+        add("n1", "a", "tea");
+        n1.recover("a").join();
+        assertAllServe("tea");
+    }
+
+    @Test
+    @Tag("full")
+    void aCopyOfAReplacedReplicaRebuildsItsDeletedGroup() throws IOException {
+        RaftGroups n1 = start(THREE, Kind.DISK, Kind.DISK);
+        restore("n1", "b.backup").join();
+        Files.move(data.resolve("n1/replaced/group-a/latest"), data.resolve("copy"));
+        n1.delete("a").join();
+        restore("n1", "copy").join();
+        assertAllServe("tea buttermilk");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void aHostThatLeavesWithoutASubstituteCausesAWarning(boolean isAbandoned) {
+        RaftGroups n1 = start(THREE, Kind.MEMORY, Kind.MEMORY);
+        close("n3");
+        restore("n1", "a.backup").join();
+        (isAbandoned ? n1.hosts().abandon("n3") : n1.hosts().drain("n3")).join();
+        assertAllServe("tea");
+        await().until(() -> n1.hosts().warnings().toString().contains("has 2 of the 3 voters"));
+
+        open("n4").join("a").join();
+        await().until(() -> n1.hosts().warnings().isEmpty());
+    }
+
+    /** The disk is full before the backup is unpacked, before the trial, or only after it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"unpacking", "trial", "replacement"})
+    @Tag("full")
+    void aFullDiskLosesNoData(String step) throws IOException, InterruptedException {
+        Path disk = Files.createDirectory(data.resolve("n1"));
+        assumeTrue(
+                StoreRulesTest.run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString()),
+                "only root can mount a file system");
+        try {
+            start(THREE, Kind.DISK, Kind.DISK);
+            Path ballast = disk.resolve("ballast");
+            CompletableFuture<Void> call;
+            if (step.equals("replacement")) {
+                onLegacy = host -> fill(ballast, 256 << 10);
+                call = restore("n1", "b.backup");
+                awaitProblem("n1", "can't set aside");
+                onLegacy = host -> {};
+                Files.delete(ballast);
+            } else {
+                fill(ballast, step.equals("trial") ? 256 << 10 : 0);
+                assertFails(restore("n1", "b.backup"), NotAppliedException.class, "disk");
+                assertServes("n2", "tea buttermilk");
+                Files.delete(ballast);
+                call = restore("n1", "b.backup");
+            }
+            call.join();
+            assertAllServe("legacy");
+            restore("n1", "n1/replaced/group-a/latest").join();
+            assertAllServe("tea buttermilk");
+        } finally {
+            closeAll();
+            assertThat(StoreRulesTest.run("umount", disk.toString())).isTrue();
+        }
+    }
+
+    private static void fill(Path file, long freeBytes) throws IOException {
+        try (OutputStream output = Files.newOutputStream(file)) {
+            byte[] page = new byte[4096];
+            while (file.toFile().getUsableSpace() > freeBytes) {
+                output.write(page);
+            }
+        }
     }
 
     /** Earlier versions leave the order of a replica that can't start. */

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The operators' commands for all groups and for whole hosts, with TLS and encryption. */
 @Tag("slow")
@@ -41,6 +43,8 @@ class HostCommandsTest {
 
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, RaftGroups> hosts = new TreeMap<>();
+    private String clusterId = "shop";
+    private List<String> listed = THREE;
 
     @TempDir
     Path data;
@@ -80,7 +84,11 @@ class HostCommandsTest {
     }
 
     private String address(String id) {
-        return "127.0.0.1:" + ports.computeIfAbsent(id, any -> LocalPorts.free());
+        return "127.0.0.1:" + port(id);
+    }
+
+    private int port(String id) {
+        return ports.computeIfAbsent(id, any -> LocalPorts.free());
     }
 
     private Path pem(String name) {
@@ -89,7 +97,7 @@ class HostCommandsTest {
 
     private void open(String id) {
         RaftGroups.Builder builder = RaftGroups.builder(id)
-                .clusterId("shop")
+                .clusterId(clusterId)
                 .member(id, address(id))
                 .dataDirectory(data.resolve(id))
                 .requestTimeout(TestTimeouts.DEFAULT)
@@ -101,7 +109,7 @@ class HostCommandsTest {
                     assertThat(group.properties()).isEqualTo(PROPERTIES);
                     group.state(Count::new);
                 });
-        THREE.forEach(other -> builder.member(other, address(other)));
+        listed.forEach(other -> builder.member(other, address(other)));
         hosts.put(id, builder.open());
     }
 
@@ -112,7 +120,7 @@ class HostCommandsTest {
     }
 
     private Cli.Result balsa(String line, String certificate) {
-        return balsa(line, certificate, address("n1"));
+        return balsa(line, certificate, address(listed.get(0)));
     }
 
     private Cli.Result balsa(String line, String certificate, String cluster) {
@@ -133,13 +141,21 @@ class HostCommandsTest {
     /** Stops a host, and orders it to replace the group. */
     private void replaceOn(String id, String... command) throws IOException {
         hosts.remove(id).close();
+        restoreOn(id, true, command);
+    }
+
+    private void restoreOn(String id, boolean replaces, String... command) throws IOException {
         Path config = Files.writeString(
                 data.resolve(id + ".yaml"),
-                "cluster: {id: shop}\nnode: {id: " + id + ", data_directory: '" + data.resolve(id) + "'}\nnodes: [{id: "
-                        + id + ", address: 127.0.0.1, port: " + ports.get(id) + "}]\nencryption: {key: '" + KEY
+                "cluster: {id: " + clusterId + "}\nnode: {id: " + id + ", data_directory: '" + data.resolve(id)
+                        + "'}\nnodes: [{id: "
+                        + id + ", address: 127.0.0.1, port: " + port(id) + "}]\nencryption: {key: '" + KEY
                         + "'}\n");
         List<String> words = new ArrayList<>(List.of(command));
-        words.addAll(List.of("--config=" + config, "--group=a", "--replace"));
+        words.addAll(List.of("--config=" + config, "--group=a"));
+        if (replaces) {
+            words.add("--replace");
+        }
         Cli.run(words).succeeded();
     }
 
@@ -206,6 +222,72 @@ class HostCommandsTest {
         awaitRestoredOnAll(1);
         assertThat(data.resolve("n2/restores/group-a")).exists();
         hosts.get("n1").create("a", THREE, PROPERTIES).join();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"java, java, deleted", "all, command, renamed"})
+    void aBackupAloneRebuildsItsGroup(String saver, String restorer, String cluster) throws IOException {
+        Path backup = data.resolve("a.backup");
+        String key = "--key-file=" + Files.writeString(Files.createTempFile(data, "backup", ".key"), KEY);
+        switch (saver) {
+            case "java" -> hosts.get("n1").backup(data).join();
+            case "all" -> balsa("backup save --all-groups " + data).succeeded();
+            default -> balsa("backup save --group a " + key + " " + backup).succeeded();
+        }
+        assertThat(Cli.run("backup", "inspect", backup.toString(), key, "--output=json")
+                        .json())
+                .containsEntry("properties", PROPERTIES)
+                .containsEntry("hosts", THREE);
+        if (cluster.equals("deleted")) {
+            hosts.get("n1").delete("a").join();
+        }
+        closeAll();
+        hosts.clear();
+        if (!cluster.equals("deleted")) {
+            for (String id : THREE) {
+                Files.move(data.resolve(id), data.resolve("former-" + id));
+            }
+            clusterId = "shop-2";
+            listed = cluster.equals("renamed") ? List.of("m1", "m2", "m3") : THREE;
+        }
+
+        String first = listed.get(0);
+        if (restorer.equals("recover")) {
+            restoreOn(first, false, "recover", "--yes", "--from=" + data.resolve("former-n1"));
+        } else if (!restorer.equals("java")) {
+            restoreOn(first, restorer.equals("replace"), "backup", "restore", backup.toString(), key);
+        }
+        listed.subList(0, 2).forEach(this::open);
+        if (restorer.equals("java")) {
+            hosts.get(first).restore("a", backup).join();
+        }
+        await().until(() -> hosts.values().stream()
+                .allMatch(host -> host.hosts().warnings().toString().contains("2 of the 3")));
+        assertThat(balsa("health --wait 1m").succeeded()).contains("warning: group 'a' has 2 of the 3 voters");
+
+        String last = listed.get(2);
+        open(last);
+        awaitRestoredOnAll(1);
+        await().until(() -> hosts.get(first).hosts().warnings().isEmpty());
+        // The steps that earlier versions needed.
+        hosts.get(last).join("a").join();
+        balsa("member add --group a " + last + " " + address(last)).succeeded();
+        balsa("member promote --group a " + last).succeeded();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "one, replace, deleted",
+        "one, java, new",
+        "java, command, new",
+        "all, replace, new",
+        "all, java, renamed",
+        "java, replace, renamed",
+        "one, recover, renamed"
+    })
+    @Tag("full")
+    void theOtherWaysRebuildItToo(String saver, String restorer, String cluster) throws IOException {
+        aBackupAloneRebuildsItsGroup(saver, restorer, cluster);
     }
 
     @Test

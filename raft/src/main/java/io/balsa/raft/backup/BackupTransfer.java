@@ -1,5 +1,6 @@
 package io.balsa.raft.backup;
 
+import io.balsa.raft.catalog.ReplicaService;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -17,6 +18,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
@@ -81,13 +83,27 @@ public final class BackupTransfer {
                 status.clusterId(),
                 status.id().name(),
                 SystemClock.INSTANCE.timeOfDay().truncatedTo(ChronoUnit.SECONDS).toString(),
-                group);
+                group,
+                group.isEmpty() ? "" : catalogEntry(node));
         try (BackupWriter writer = new BackupWriter(file, origin, keys)) {
             writer.copy(new Chunks(node, first));
             return writer.publish();
         } catch (DamagedRecordException damage) {
             throw new NotSentException("what it sent is damaged: " + damage.getMessage());
         }
+    }
+
+    /** Empty from an earlier version, which rejects the request. */
+    private static String catalogEntry(RaftService node) throws NotSentException {
+        ClientResponse response = node.submit(
+                        new ClientRequest.ForPart(ReplicaService.DEFINITION, new byte[0], false, ANSWER_MILLIS))
+                .join();
+        if (response instanceof ClientResponse.Answer answer) {
+            return Base64.getEncoder().encodeToString(answer.answer());
+        } else if (response instanceof ClientResponse.Invalid) {
+            return "";
+        }
+        throw new NotSentException(reasonOf(response));
     }
 
     /** The bytes that a node sends. */

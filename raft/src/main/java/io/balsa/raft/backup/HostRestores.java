@@ -5,6 +5,7 @@ import io.balsa.raft.catalog.CatalogCalls;
 import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
+import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
@@ -43,8 +44,11 @@ public final class HostRestores {
 
     /** Tries restored data with the application's state. */
     public interface Trial {
-        /** Stops this host's replica. Returns the action that opens and closes the data; it throws if it can't, and may be interrupted. */
-        Runnable prepare(String group, Restore order, Path directory);
+        /** Stops this host's replica. Returns the action that opens the data; it throws if it can't, and may be interrupted. */
+        Runnable prepareTrial(String group, Restore order, Path directory);
+
+        /** Releases the state of a trial, unless a replica has started with it. May block. */
+        void discardTrial(String group, Restore order);
     }
 
     private final NodeSettings settings;
@@ -257,12 +261,20 @@ public final class HostRestores {
         NodeId member = catalog.roster().idOf(settings.id);
         Configuration alone =
                 Configuration.of(Map.of(member, host.addressOf(settings.id).orElseThrow()));
+        GroupDefinition definition =
+                GroupDefinition.of(former.catalogEntry(), former.last().configuration());
+        if (former.catalogEntry().isEmpty() && catalog.isUnused(group)) {
+            LOG.warn(
+                    "group '{}' gets no properties, since an earlier version has saved its data. If it needs some, delete it,"
+                            + " create it with them, and restore it again",
+                    group);
+        }
         Optional<byte[]> unfinished = GroupFiles.restoreIn(data, group);
         if (!calls.cancelRestore(group)) {
             throw new IllegalStateException("the application still opens the data of a cancelled restore; try again");
         }
         // Made before the copy, so that it can't replace a group that gets this name meanwhile.
-        Restore order = Restore.of(GroupFiles.entryIn(data, group), unfinished, alone, UUID.randomUUID());
+        Restore order = Restore.of(GroupFiles.entryIn(data, group), unfinished, definition, alone, UUID.randomUUID());
         SnapshotMetadata first = GenerationStart.after(former.last(), alone);
         GroupFiles.discardRestore(data, group);
         DirectoryOfNewCluster.createOnHost(
@@ -295,7 +307,7 @@ public final class HostRestores {
     /** Why the application can't open the staged data; empty if it can. */
     private Optional<String> tryData(String group, Attempt attempt) {
         try {
-            attempt.open(trial.prepare(group, attempt.order, GroupFiles.restoredIn(data, group)));
+            attempt.open(trial.prepareTrial(group, attempt.order, GroupFiles.restoredIn(data, group)));
             return Optional.empty();
         } catch (RuntimeException | Error failure) {
             // Data of another format can exhaust the heap or the stack.
@@ -328,6 +340,11 @@ public final class HostRestores {
             }
         }
         attempts.remove(group);
+        try {
+            workers.execute(() -> trial.discardTrial(group, attempt.order));
+        } catch (NotAppliedException closed) {
+            // The host discards its trials as it closes.
+        }
         if (outcome.isEmpty()) {
             LOG.info("node {} has restored group '{}'", settings.id, group);
             attempt.result.complete(null);

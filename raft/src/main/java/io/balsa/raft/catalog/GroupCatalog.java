@@ -40,9 +40,9 @@ public final class GroupCatalog {
     final CatalogHost host;
     final HostAgreement hosts;
     final Confirmations confirmations = new Confirmations(this);
+    final LeaderSteps leaderSteps = new LeaderSteps(this);
+    final boolean isAutomatic;
 
-    private final LeaderSteps leaderSteps = new LeaderSteps(this);
-    private final boolean isAutomatic;
     /** Changed with the lock held. That is also held during a sync, so what is saved can be read without it. */
     private final Map<String, Name> names = new ConcurrentSkipListMap<>();
 
@@ -181,6 +181,12 @@ public final class GroupCatalog {
     /** Whether no group has this name, as far as this host knows. */
     public synchronized boolean isUnused(String group) {
         return knownOf(group).phase() == Phase.DELETED;
+    }
+
+    /** The definition of the group of a running replica, whose members may be ahead of the catalog. Does not block. */
+    public GroupDefinition definitionOf(String group, Configuration applied) {
+        Incarnation saved = name(group).saved.incarnation();
+        return GroupDefinition.of(applied.isJoint() ? saved : saved.withMembers(applied));
     }
 
     /** A number that grows whenever a group of this name is created, restored or deleted. */

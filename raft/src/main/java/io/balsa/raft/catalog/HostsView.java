@@ -19,9 +19,15 @@ import java.util.stream.Stream;
  * @param hosts the members, and former ones that groups still name
  * @param hostProblems why hosts don't work, with the way out
  * @param restoreProblems the failed and overdue restores of the host that reports, which no other knows of
+ * @param warnings the restored groups that work with fewer voters than they had
  */
 public record HostsView(
-        String self, List<Host> hosts, List<Group> groups, List<String> hostProblems, List<String> restoreProblems) {
+        String self,
+        List<Host> hosts,
+        List<Group> groups,
+        List<String> hostProblems,
+        List<String> restoreProblems,
+        List<String> warnings) {
     /** A host, whose state is {@code active}, {@code draining}, {@code unlisted} or {@code removed}. */
     public record Host(String name, String address, String state, boolean isUp, int replicas) {}
 
@@ -61,14 +67,18 @@ public record HostsView(
                                             + " belongs to another cluster with the same clusterId, and is ignored. Correct the lists;"
                                             + " a new host that has created groups before it met this cluster needs an empty data directory and join()"));
             catalog.names().forEach(name -> name.conflict(catalog.self).ifPresent(problems::add));
-            catalog.names().forEach(name -> Restore.whatIsMissing(name, catalog.roster())
-                    .ifPresent(problems::add));
+            List<String> warnings = new ArrayList<>();
+            for (Name name : catalog.names()) {
+                Restore.whatIsMissing(name, catalog)
+                        .ifPresent(lack -> (lack.isWarning() ? warnings : problems).add(lack.text()));
+            }
             List<Group> groups = catalog.names().stream()
                     .filter(name -> name.known.phase() == Incarnation.Phase.ACTIVE)
                     .map(name -> groupOf(catalog, name, up))
                     .filter(group -> !group.voters().isEmpty())
                     .toList();
-            return new HostsView(catalog.self.value(), hosts, groups, problems, catalog.host.restoreProblems());
+            return new HostsView(
+                    catalog.self.value(), hosts, groups, problems, catalog.host.restoreProblems(), warnings);
         }
     }
 
@@ -135,6 +145,7 @@ public record HostsView(
                 + String.join(",", group.missing())));
         hostProblems.forEach(problem -> lines.add("problem\t" + problem));
         restoreProblems.forEach(problem -> lines.add("restore\t" + problem));
+        warnings.forEach(warning -> lines.add("warning\t" + warning));
         return String.join("\n", lines).getBytes(UTF_8);
     }
 
@@ -160,7 +171,8 @@ public record HostsView(
                             .map(group -> new Group(NodeId.of(group[1]).value(), names(group[2]), names(group[3])))
                             .toList(),
                     ofKind(lines, "problem").map(problem -> problem[1]).toList(),
-                    ofKind(lines, "restore").map(problem -> problem[1]).toList());
+                    ofKind(lines, "restore").map(problem -> problem[1]).toList(),
+                    ofKind(lines, "warning").map(warning -> warning[1]).toList());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("the list of hosts is malformed", e);
         }

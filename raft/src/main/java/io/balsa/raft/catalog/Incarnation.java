@@ -113,10 +113,11 @@ public record Incarnation(
         return isListed() && isLive() && members.isEmpty();
     }
 
+    /** A host that starts a name from its list does not know the properties that a restore may have given that group. */
     boolean isSameGroup(Incarnation other) {
         return number == other.number
                 && initial.voters().equals(other.initial.voters())
-                && properties.equals(other.properties);
+                && (properties.equals(other.properties) || equals(LISTED) || other.equals(LISTED));
     }
 
     /** Oldest first. A host has several while it replaces a lost one. */
@@ -193,7 +194,7 @@ public record Incarnation(
                 number,
                 ahead.phase,
                 later(initial, other.initial),
-                properties,
+                properties.isEmpty() ? other.properties : properties,
                 later(members, other.members),
                 Stream.concat(moves.stream(), other.moves.stream()).toList());
     }

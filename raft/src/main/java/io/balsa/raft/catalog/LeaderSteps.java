@@ -9,13 +9,15 @@ import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.NodeStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The membership changes that a group's leader derives from the catalog: moves, and the replacement of lost replicas. Used with its lock held. */
+/** The membership changes that a group's leader derives from the catalog: moves, the replacement of lost replicas, and the voters of a rebuilt group. Used with its lock held. */
 final class LeaderSteps {
     /** A learner that is silent for longer makes no progress. */
     private static final long MAX_SILENT_MILLIS = 2_000;
@@ -29,6 +31,7 @@ final class LeaderSteps {
     boolean areDue(Name name) {
         Configuration members = name.known.members();
         return !name.known.moves().isEmpty()
+                || !nextHosts(name).isEmpty()
                 || members.members().stream()
                         .anyMatch(member -> catalog.isLost(name, member) || isUnwanted(name, members, member));
     }
@@ -62,6 +65,10 @@ final class LeaderSteps {
 
     private List<MembershipChange> steps(Name name, Configuration members) {
         List<MembershipChange> steps = new ArrayList<>();
+        if (members.equals(name.applied)) {
+            nextHosts(name).stream().filter(host -> isConfirmed(name, host)).forEach(host -> voterOn(host, members)
+                    .ifPresent(move -> name.known = name.known.with(move)));
+        }
         for (NodeId member : members.members()) {
             Optional<Move> repair = repair(name, members, member);
             if (repair.isPresent() && members.isVoter(member)) {
@@ -88,13 +95,54 @@ final class LeaderSteps {
         long coming = added.stream()
                 .filter(id -> !catalog.isLost(name, id) && catalog.roster().takesReplicas(Incarnation.hostOf(id)))
                 .count();
-        boolean holdsUpDrain =
-                catalog.roster().host(Incarnation.hostOf(learner)).state() == Roster.State.DRAINING
-                        && spareHosts(name).isEmpty();
+        boolean hasNoPlace = !catalog.roster().takesReplicas(Incarnation.hostOf(learner))
+                && spareHosts(name).isEmpty();
         return added.contains(learner)
                 && name.known.voters().size() + coming
                         < Restore.formerHosts(name.known).size()
-                && !holdsUpDrain;
+                && !hasNoPlace;
+    }
+
+    /**
+     * The running hosts that should get a voter of a rebuilt group now: its former ones, and then those with the fewest replicas. A former host
+     * that is only down keeps its place.
+     */
+    List<NodeId> nextHosts(Name name) {
+        Incarnation known = name.known;
+        if (!catalog.isAutomatic || !Restore.isRebuilt(known)) {
+            return List.of();
+        }
+        // An operator may be about to promote them.
+        long otherLearners = known.members().learners().stream()
+                .filter(id -> !known.addedVoters().contains(id))
+                .count();
+        long missing = Restore.neverAdded(known) - otherLearners;
+        if (missing <= 0) {
+            return List.of();
+        }
+        Set<NodeId> former = Restore.formerHosts(known);
+        Set<NodeId> running = new TreeSet<>(catalog.host.peers());
+        running.add(catalog.self);
+        List<NodeId> spare = spareHosts(name);
+        if (Collections.disjoint(spare, running)) {
+            return List.of();
+        }
+        return spare.stream()
+                .filter(host -> known.members().removed().stream()
+                        .map(Incarnation::hostOf)
+                        .noneMatch(host::equals))
+                .sorted(Comparator.comparing((NodeId host) -> !former.contains(host))
+                        .thenComparing(host -> !running.contains(host))
+                        .thenComparingInt(host -> catalog.namesOn(host).size()))
+                .limit(missing)
+                .filter(running::contains)
+                // Such a replica may have another history.
+                .filter(host -> (host.equals(catalog.self)
+                                ? name.saved
+                                : name.heard.getOrDefault(host, CatalogEntry.NONE))
+                        .replica()
+                        .isEmpty())
+                .toList();
     }
 
     private List<NodeId> spareHosts(Name name) {
@@ -113,8 +161,13 @@ final class LeaderSteps {
                         .filter(catalog.responded(name)::contains)
                         .min(Comparator.comparingInt(
                                 host -> catalog.namesOn(host).size())))
-                .flatMap(host -> roster.nextReplicaOn(host, members)
-                        .map(next -> new Move(next, roster.host(host).address(), Optional.empty())));
+                .flatMap(host -> voterOn(host, members));
+    }
+
+    private Optional<Move> voterOn(NodeId host, Configuration members) {
+        Roster roster = catalog.roster();
+        return roster.nextReplicaOn(host, members)
+                .map(next -> new Move(next, roster.host(host).address(), Optional.empty()));
     }
 
     /** A new disk gets replicas only once a quorum knows it, so that no other disk can get the same generation, and with it their IDs. */

@@ -23,22 +23,26 @@ import java.util.stream.Stream;
 public record Restore(Incarnation wanted, Configuration former) {
     /**
      * Sets a restored incarnation apart from any other. No application uses this key by accident. Its value is a random ID, and then the
-     * former hosts, which earlier versions leave out.
+     * former hosts and possibly {@link #REBUILT}, which earlier versions leave out.
      */
     static final String PROPERTY = "\0restored";
+
+    /** Marks a group whose former hosts come from a backup. They may not exist in this cluster, so its leader chooses the hosts. */
+    private static final String REBUILT = " rebuilt";
 
     /** How to undo a restore. */
     static final String WAY_BACK =
             "restore a backup, or the former data from replaced/ in the data directory of a former host";
 
     /**
-     * Makes the order.
+     * Makes the order. A group that exists keeps its properties and hosts; any other gets those of the data.
      *
      * @param entry what the host has saved about the name
      * @param unfinished the order that this one supersedes
      * @param first the member with the data
      */
-    public static Restore of(Optional<byte[]> entry, Optional<byte[]> unfinished, Configuration first, UUID id) {
+    public static Restore of(
+            Optional<byte[]> entry, Optional<byte[]> unfinished, GroupDefinition ofData, Configuration first, UUID id) {
         Incarnation known =
                 entry.map(CatalogEntry::decode).orElse(CatalogEntry.NONE).incarnation();
         Set<NodeId> hosts = votingHosts(known);
@@ -46,15 +50,62 @@ public record Restore(Incarnation wanted, Configuration former) {
                 .map(Restore::decode)
                 .filter(earlier -> earlier.wanted.isSameGroup(known))
                 .ifPresent(earlier -> hosts.addAll(earlier.former.voters()));
-        Map<String, String> properties = new TreeMap<>(known.properties());
-        properties.put(PROPERTY, id + " " + Roster.encodeIds(hosts));
+        // Earlier versions also delete a group in order to restore it, and their backups have no properties.
+        boolean isGone = known.phase() == Phase.DELETED
+                || (known.phase() == Phase.DELETING && !ofData.properties().isEmpty());
+        GroupDefinition group = isGone ? ofData : new GroupDefinition(known.givenProperties(), hosts);
+        boolean rebuilds = isGone || (isRebuilt(known) && neverAdded(known) > 0);
         return new Restore(
-                new Incarnation(known.number() + 1, Phase.CREATING, first, properties, Configuration.EMPTY, List.of()),
-                hosts.isEmpty() ? Configuration.EMPTY : Configuration.of(List.copyOf(hosts)));
+                new Incarnation(
+                        known.number() + 1,
+                        Phase.CREATING,
+                        first,
+                        propertiesOf(group, id, rebuilds),
+                        Configuration.EMPTY,
+                        List.of()),
+                rebuilds ? Configuration.EMPTY : group.voters());
+    }
+
+    /**
+     * The first catalog entry of data that is put into a stopped host under a new name. Such a group needs no order and no other host to start.
+     *
+     * @return empty if the group has neither properties nor further hosts
+     */
+    public static Optional<byte[]> entryWithoutOrder(GroupDefinition group) {
+        if (group.properties().isEmpty() && group.hosts().size() <= 1) {
+            return Optional.empty();
+        }
+        Incarnation listed = new Incarnation(
+                0,
+                Phase.ACTIVE,
+                Configuration.EMPTY,
+                propertiesOf(group, new UUID(0, 0), true),
+                Configuration.EMPTY,
+                List.of());
+        return Optional.of(new CatalogEntry(listed, Optional.empty(), false, Configuration.EMPTY).encode());
+    }
+
+    private static Map<String, String> propertiesOf(GroupDefinition group, UUID id, boolean rebuilds) {
+        Map<String, String> properties = new TreeMap<>(group.properties());
+        properties.put(PROPERTY, id + " " + Roster.encodeIds(group.hosts()) + (rebuilds ? REBUILT : ""));
+        return properties;
+    }
+
+    /** Whether a group was restored under an unused name. */
+    public static boolean isRebuilt(Incarnation group) {
+        return group.properties().getOrDefault(PROPERTY, "").split(" ", -1).length > 2;
+    }
+
+    /** How many of its former voters a restored group has certainly never had. An operator may have removed the others on purpose. */
+    static int neverAdded(Incarnation restored) {
+        return formerHosts(restored).size()
+                - Math.max(1, restored.voters().size())
+                - restored.addedVoters().size()
+                - restored.members().removed().size();
     }
 
     /** Including those that are being added, and those that an earlier restore has not added yet. */
-    private static Set<NodeId> votingHosts(Incarnation known) {
+    static Set<NodeId> votingHosts(Incarnation known) {
         Set<NodeId> hosts = Stream.concat(known.voters().stream(), known.addedVoters().stream())
                 .map(Incarnation::hostOf)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -73,39 +124,44 @@ public record Restore(Incarnation wanted, Configuration former) {
         return Roster.decodeIds(words.length > 1 ? words[1] : "");
     }
 
-    /** What a group lacks because a restore has not finished, with the way out. Every host knows that, also if the restoring one is gone. */
-    static Optional<String> whatIsMissing(Name name, Roster roster) {
+    /**
+     * What a restored group lacks, with the remedy.
+     *
+     * @param isWarning whether the restore has done all that it can. The group is healthy then, with fewer voters
+     */
+    record Shortfall(String text, boolean isWarning) {}
+
+    /** Every host knows what a group lacks, also if the restoring one is gone. */
+    static Optional<Shortfall> whatIsMissing(Name name, GroupCatalog catalog) {
         Incarnation known = name.known;
         if (!known.keepsReplaced()) {
             return Optional.empty();
         } else if (known.phase() != Phase.ACTIVE) {
-            return Optional.of("group '" + name.group
-                    + "' waits for a restore; start the host that restores it. If that has failed, " + WAY_BACK);
+            return Optional.of(new Shortfall(
+                    "group '" + name.group
+                            + "' waits for a restore; start the host that restores it. If that has failed, " + WAY_BACK,
+                    false));
         }
-        int voters = known.voters().size();
+        int voters = Math.max(1, known.voters().size());
         int former = formerHosts(known).size();
-        List<String> added = known.addedVoters().stream().map(NodeId::name).toList();
-        long hosts = roster.members().stream().filter(roster::takesReplicas).count();
-        boolean isAsWanted = added.isEmpty() && (voters >= hosts || hasAddedAll(known));
-        if (voters >= former || isAsWanted) {
+        if (voters >= former) {
             return Optional.empty();
         }
-        return Optional.of("group '" + name.group + "' has " + voters + " of the " + former
-                + " voters that it had before its restore; "
-                + (added.isEmpty()
-                        ? "call join(group) on other hosts"
-                                + (voters + known.members().removed().size() < former
-                                        ? ""
-                                        : ", or recover(group) to keep that number")
-                        : added + " have not caught up. If they can't open its data, " + WAY_BACK));
-    }
-
-    /** Whether each former host has got a member. Only an operator removes one without a substitute. */
-    private static boolean hasAddedAll(Incarnation restored) {
-        return Stream.concat(restored.members().members().stream(), restored.members().removed().stream())
-                .map(Incarnation::hostOf)
-                .toList()
-                .containsAll(formerHosts(restored));
+        String lack = "group '" + name.group + "' has " + voters + " of the " + former
+                + " voters that it had before its restore; ";
+        List<String> coming = Stream.concat(known.addedVoters().stream(), catalog.leaderSteps.nextHosts(name).stream())
+                .map(NodeId::name)
+                .toList();
+        if (!coming.isEmpty()) {
+            return Optional.of(new Shortfall(
+                    lack + coming + " have not caught up. If they can't open its data, " + WAY_BACK, false));
+        }
+        return Optional.of(new Shortfall(
+                lack + "start or add other hosts, and call join(group) there"
+                        + (known.members().removed().isEmpty()
+                                ? ""
+                                : ". A restore or recover(group) stops counting the removed ones"),
+                true));
     }
 
     /** Whether this replica is the one that starts from the restored data. */
@@ -115,7 +171,7 @@ public record Restore(Incarnation wanted, Configuration former) {
 
     /** Whether this replica starts from the data of any order. */
     public static boolean isFirstReplica(CatalogEntry entry) {
-        return entry.incarnation().properties().containsKey(PROPERTY) && !entry.joins();
+        return entry.incarnation().properties().containsKey(PROPERTY) && !entry.joins() && !entry.usesMemberList();
     }
 
     public byte[] encode() {

@@ -54,10 +54,11 @@ public final class BackupFile {
      * @param nodeId the node that sent the state
      * @param savedAt the time by the clock of the machine that saved it, for people
      * @param group its name on a host of many groups; empty otherwise
+     * @param catalogEntry that group's properties and hosts, in Base64; empty if an earlier version has sent or saved it
      */
-    public record Origin(String clusterId, String nodeId, String savedAt, String group) {
+    public record Origin(String clusterId, String nodeId, String savedAt, String group, String catalogEntry) {
         public Origin(String clusterId, String nodeId, String savedAt) {
-            this(clusterId, nodeId, savedAt, "");
+            this(clusterId, nodeId, savedAt, "", "");
         }
 
         private static Origin decode(byte[] bytes) {
@@ -72,11 +73,24 @@ public final class BackupFile {
                     values.getOrDefault("cluster", ""),
                     values.getOrDefault("node", ""),
                     values.getOrDefault("saved", ""),
-                    values.getOrDefault("group", ""));
+                    values.getOrDefault("group", ""),
+                    values.getOrDefault("catalog", ""));
         }
 
         private byte[] encode() {
-            return Map.of("cluster", clusterId, "node", nodeId, "saved", savedAt, "group", group).entrySet().stream()
+            return Map.of(
+                            "cluster",
+                            clusterId,
+                            "node",
+                            nodeId,
+                            "saved",
+                            savedAt,
+                            "group",
+                            group,
+                            "catalog",
+                            catalogEntry)
+                    .entrySet()
+                    .stream()
                     .filter(value -> !value.getValue().isEmpty())
                     .map(value -> value.getKey() + "=" + value.getValue() + "\n")
                     .sorted()

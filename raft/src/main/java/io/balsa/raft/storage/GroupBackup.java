@@ -8,6 +8,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
@@ -86,6 +88,13 @@ public final class GroupBackup implements FormerGroup {
     @Override
     public SnapshotMetadata last() {
         return backup.metadata();
+    }
+
+    @Override
+    public Optional<byte[]> catalogEntry() {
+        return Optional.of(backup.origin().catalogEntry())
+                .filter(text -> !text.isEmpty())
+                .map(Base64.getDecoder()::decode);
     }
 
     @Override

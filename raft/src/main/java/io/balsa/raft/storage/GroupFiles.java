@@ -21,6 +21,7 @@ public final class GroupFiles {
     private static final String HEADER = "balsa-catalog 1";
     private static final String ENTRY = ".group";
     private static final String CATALOG = "catalog";
+    private static final String FIRST_ENTRY = "first-catalog-entry";
     private static final String ROSTER = "hosts";
     private static final String ROSTER_HEADER = "balsa-hosts 1";
     private static final String RESTORES = "restores";
@@ -98,7 +99,37 @@ public final class GroupFiles {
                 entries.put(group, new byte[0]);
             }
         }
+        for (String group : withData()) {
+            Path first = directoryOf(group).resolve(FIRST_ENTRY);
+            if (!entries.containsKey(group) && Files.exists(first)) {
+                entries.put(group, read(first));
+            }
+        }
         return entries;
+    }
+
+    /** Gives restored data the entry with which its host first starts it. It lies with the data, so that deleting that cancels the restore. */
+    public static void saveFirstEntry(Path replica, byte[] entry) {
+        write(replica.resolve(FIRST_ENTRY), entry);
+    }
+
+    /** Like {@link #entryIn}, where a corrupt entry must not keep the data from being rescued. */
+    static Optional<byte[]> intactEntryIn(Path directory, String group) {
+        try {
+            return entryIn(directory, group);
+        } catch (StorageException corrupt) {
+            LOG.warn("{}; the copy of group '{}' lacks its properties and hosts", corrupt.getMessage(), group);
+            return Optional.empty();
+        }
+    }
+
+    /** Copies the entry of a group to another directory that is laid out like a host's. */
+    static void copyEntry(Path from, Path to, String group) throws IOException {
+        Optional<byte[]> entry = intactEntryIn(from, group);
+        if (entry.isPresent()) {
+            DurableFiles.createDirectories(to.resolve(CATALOG));
+            write(to.resolve(CATALOG).resolve(group + ENTRY), entry.get());
+        }
     }
 
     private static List<String> groupsIn(Path parent) {
@@ -125,10 +156,11 @@ public final class GroupFiles {
 
     /** Replaces an entry, atomically and durably. */
     public void save(String group, byte[] entry) {
-        write(
-                catalog.resolve(group + ENTRY),
-                HEADER,
-                List.of(Base64.getEncoder().encodeToString(entry)));
+        write(catalog.resolve(group + ENTRY), entry);
+    }
+
+    private static void write(Path file, byte[] entry) {
+        write(file, HEADER, List.of(Base64.getEncoder().encodeToString(entry)));
     }
 
     private static void write(Path file, String header, List<String> lines) {
@@ -161,10 +193,7 @@ public final class GroupFiles {
 
     /** Leaves the order for the data in {@link #restoredIn}, which must be complete. */
     public static void orderRestore(Path directory, String group, byte[] order) {
-        write(
-                directory.resolve(RESTORES).resolve(group + ENTRY),
-                HEADER,
-                List.of(Base64.getEncoder().encodeToString(order)));
+        write(directory.resolve(RESTORES).resolve(group + ENTRY), order);
     }
 
     /** The orders to restore, by group. */

@@ -164,6 +164,7 @@ public final class ReplacedReplicas {
             try {
                 vacate(latest, kept);
                 copy(log, group, GroupLayout.logsOf(latest));
+                GroupFiles.copyEntry(host, latest, group);
                 if (content == Content.USED) {
                     PrivateFiles.create(latest.resolve(USED_MARKER));
                     DurableFiles.forceDirectory(latest);

@@ -130,6 +130,14 @@ public final class StoppedGroup implements FormerGroup, AutoCloseable {
     }
 
     @Override
+    public Optional<byte[]> catalogEntry() {
+        return group.isEmpty()
+                ? Optional.empty()
+                : GroupFiles.intactEntryIn(
+                        directory.toAbsolutePath().normalize().getParent(), group);
+    }
+
+    @Override
     public void seed(Path target, SnapshotMetadata first, OutputStream output) throws IOException {
         long snapshotIndex = snapshot.map(SnapshotMetadata::index).orElse(0L);
         String storeOwner = "";

@@ -9,6 +9,7 @@ import io.balsa.raft.core.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -36,9 +37,35 @@ class RestoreTest {
         Restore next = Restore.of(
                 Optional.of(entryIn(Phase.ACTIVE).encode()),
                 Optional.of(new Restore(OF_EARLIER_VERSION, THREE).encode()),
+                new GroupDefinition(Map.of(), Set.of()),
                 FIRST,
                 new UUID(0, 2));
         assertThat(next.former()).isEqualTo(THREE);
+    }
+
+    @Test
+    void anOlderBackupHasTheHostsOfItsSnapshot() {
+        assertThat(GroupDefinition.of(Optional.empty(), THREE))
+                .isEqualTo(new GroupDefinition(Map.of(), Set.copyOf(THREE.voters())));
+    }
+
+    @Test
+    void theBackupOfAGroupThatStillLacksVotersHasThemAll() {
+        GroupDefinition saved = new GroupDefinition(Map.of("a=b\n", "\0"), Set.copyOf(THREE.voters()));
+        Restore order = Restore.of(Optional.empty(), Optional.empty(), saved, FIRST, new UUID(0, 2));
+        byte[] entry = GroupDefinition.of(order.wanted().in(Phase.ACTIVE)).encode();
+        assertThat(GroupDefinition.of(Optional.of(entry), FIRST)).isEqualTo(saved);
+    }
+
+    @Test
+    void aHostThatStartsARestoredNameFromItsListLearnsItsProperties() {
+        Incarnation restored = CatalogEntry.decode(
+                        Restore.entryWithoutOrder(new GroupDefinition(Map.of("a", "b"), Set.of()))
+                                .orElseThrow())
+                .incarnation()
+                .withMembers(FIRST);
+        assertThat(List.of(Incarnation.LISTED.merge(restored), restored.merge(Incarnation.LISTED)))
+                .containsOnly(restored);
     }
 
     @Test

@@ -28,6 +28,7 @@ final class GroupTable {
 
     private final Map<String, GroupSummary> groups = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     /** By host, and then by group. */
     private final Map<String, Map<String, GroupSummary>> replicas = new TreeMap<>();
@@ -101,6 +102,7 @@ final class GroupTable {
     /** Adds what no replica reports: hosts that are down, and replicas and whole groups that don't run. */
     private void compareWith(HostsView view) {
         problems.addAll(view.problems());
+        warnings.addAll(view.warnings());
         for (HostsView.Group group : view.groups()) {
             List<String> up = group.voters().stream()
                     .filter(host -> !group.missing().contains(host))
@@ -152,13 +154,14 @@ final class GroupTable {
         rows.add(List.of("GROUP", "LEADER", "TERM", "APPLIED", "VOTERS", "LEARNERS"));
         groups.values().forEach(group -> rows.add(row(group)));
         List<String> lines = new ArrayList<>(Output.table(rows));
-        lines.addAll(problems);
+        findings().forEach(lines::add);
         output.print(
                 new JsonObject()
                         .with(
                                 "groups",
                                 groups.values().stream().map(GroupTable::json).toList())
-                        .with("problems", problems),
+                        .with("problems", problems)
+                        .withIf(!warnings.isEmpty(), "warnings", warnings),
                 lines);
         requireHealth(OptionalInt.empty());
     }
@@ -174,9 +177,14 @@ final class GroupTable {
                         .with("summary", summary)
                         .with("groups", groups.size())
                         .with("survives", tolerance())
-                        .with("problems", problems),
-                Stream.concat(Stream.of(summary), problems.stream()).toList());
+                        .with("problems", problems)
+                        .withIf(!warnings.isEmpty(), "warnings", warnings),
+                Stream.concat(Stream.of(summary), findings()).toList());
         requireHealth(failures);
+    }
+
+    private Stream<String> findings() {
+        return Stream.concat(problems.stream(), warnings.stream().map(warning -> "warning: " + warning));
     }
 
     /** With a number of failures that each group must tolerate, not every replica needs to work. */

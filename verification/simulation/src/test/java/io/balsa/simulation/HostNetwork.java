@@ -28,6 +28,15 @@ final class HostNetwork {
     final Set<NodeId> partitioned = new HashSet<>();
     final HostInvariants invariants;
 
+    /** The hosts that get no catalog entries, as when a burst of those overflows their queue. */
+    final Set<NodeId> losingEntries = new HashSet<>();
+
+    /** The hosts that get no rosters, and keep reporting their old one. */
+    final Set<NodeId> losingRosters = new HashSet<>();
+
+    /** The groups that an operator has restored despite the warning that this keeps them smaller. */
+    final Set<String> shrunk = new HashSet<>();
+
     /** By the properties of the incarnation that starts from them, which are unique. */
     final Map<Map<String, String>, SimulatedBackup> backups = new HashMap<>();
 

@@ -1,6 +1,7 @@
 package io.balsa.simulation;
 
 import io.balsa.raft.catalog.CatalogEntry;
+import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.SnapshotMetadata;
@@ -11,7 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /** The backup of a {@link CounterMachine} with this value, and what the application makes of it. */
-record SimulatedBackup(long value, Flaw flaw) {
+record SimulatedBackup(long value, Flaw flaw, GroupDefinition definition) {
     enum Flaw {
         NONE,
         /** Its trial outlasts the timeout. */

@@ -3,7 +3,9 @@ package io.balsa.simulation;
 import static io.balsa.simulation.HostNetwork.FIRST;
 import static io.balsa.simulation.HostNetwork.IDS;
 
+import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientRequest;
@@ -21,10 +23,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Restores good and flawed backups over two groups of three voters, while hosts crash, die, and are added, drained, removed, replaced and
- * abandoned. Afterwards each group must have its data and its voters, or every host must say what it lacks. A good backup must then repair it.
+ * abandoned. Afterwards each group must have its data and its voters, or every host must say what it lacks. A good backup must then repair it,
+ * and rebuild it after its deletion.
  */
 public final class SimulatedGroupRestores {
     private static final List<String> NAMES = List.of("a", "b");
@@ -42,9 +46,6 @@ public final class SimulatedGroupRestores {
 
     /** The hosts that may die or be removed; together they may be the majority of a group. */
     private final List<NodeId> mortal;
-
-    /** The groups for which the operator has accepted fewer voters. */
-    private final Set<String> shrunk = new HashSet<>();
 
     private final Map<String, Acknowledged> latest = new HashMap<>();
     private long backups;
@@ -100,7 +101,6 @@ public final class SimulatedGroupRestores {
         network.repeat(untilNanos, random.nextInt(3_000, 12_000), this::restoreAny);
         network.repeat(untilNanos, random.nextInt(2_000, 8_000), this::changeHosts);
         network.repeat(untilNanos, random.nextInt(1_500, 6_000), network::fault);
-        network.repeat(Long.MAX_VALUE, 200, this::noteDrains);
         world.runUntil(untilNanos);
 
         network.heal();
@@ -112,6 +112,35 @@ public final class SimulatedGroupRestores {
                 SETTLING,
                 () -> network.hosts.values().stream().allMatch(host -> host.isDead() || host.isEmpty()),
                 "the data of deleted groups was not erased");
+        rebuild(NAMES.get(0));
+    }
+
+    /** Restores a deleted group from a backup whose hosts may be gone, or may never have existed here. */
+    private void rebuild(String name) {
+        Set<NodeId> former = new HashSet<>();
+        while (former.size() < VOTERS) {
+            former.add(NodeId.of("n" + random.nextInt(1, 8)));
+        }
+        GroupDefinition saved = new GroupDefinition(Map.of("large", "true"), former);
+        SimulatedBackup backup = new SimulatedBackup(++backups * BACKUP_DISTANCE, Flaw.NONE, saved);
+        network.shrunk.clear();
+        complete("rebuild " + name, () -> operator().restore(name, backup));
+        network.repeat(world.nowNanos() + 2_000 * MILLI, 1_000, network::fault);
+        pass(2_000);
+        network.heal();
+        demand(() -> isWhole(name) && isRebuilt(name, saved), name, "was not rebuilt as " + saved);
+    }
+
+    private boolean isRebuilt(String name, GroupDefinition saved) {
+        SimulatedHost.Replica first = operator().replicas.get(name);
+        List<NodeId> hosts =
+                first.node.members().members().stream().map(Incarnation::hostOf).toList();
+        List<NodeId> former = operator().catalog.roster().members().stream()
+                .filter(host -> saved.hosts().contains(host) || host.equals(IDS.get(0)))
+                .toList();
+        return first.incarnation.givenProperties().equals(saved.properties())
+                && hosts.size() == VOTERS
+                && (hosts.containsAll(former) || former.containsAll(hosts));
     }
 
     private List<Server> servers() {
@@ -173,10 +202,10 @@ public final class SimulatedGroupRestores {
     }
 
     private CompletableFuture<Void> restore(Server server, String name, Flaw flaw) {
-        if (reports(server, name, "to keep that number")) {
-            shrunk.add(name);
-        }
-        return server.restore(name, new SimulatedBackup(++backups * BACKUP_DISTANCE, flaw))
+        return server.restore(
+                        name,
+                        new SimulatedBackup(
+                                ++backups * BACKUP_DISTANCE, flaw, new GroupDefinition(Map.of(), Set.copyOf(FIRST))))
                 .thenRun(() -> restores++);
     }
 
@@ -203,19 +232,6 @@ public final class SimulatedGroupRestores {
                         ? abandon(caller, host.id)
                         : caller.hostCalls.replace(host.id, host.id, (moved, total) -> {});
         };
-    }
-
-    /** A drain removes the learners of its host, also if no other can take them. */
-    private void noteDrains() {
-        for (Server server : servers()) {
-            List<String> states = HostsView.of(server.catalog).hosts().stream()
-                    .map(HostsView.Host::state)
-                    .toList();
-            if (states.contains("draining")
-                    && states.stream().filter("active"::equals).count() < VOTERS) {
-                shrunk.addAll(NAMES);
-            }
-        }
     }
 
     private void wipe(SimulatedHost host) {
@@ -295,7 +311,7 @@ public final class SimulatedGroupRestores {
                 .filter(server -> server.catalog.replicaId(name).isPresent())
                 .toList();
         return serves(name)
-                && (owners.size() >= VOTERS || shrunk.contains(name))
+                && (owners.size() >= VOTERS || network.shrunk.contains(name))
                 && owners.stream()
                         .map(server -> server.replicas.get(name))
                         .allMatch(replica -> replica != null
@@ -321,7 +337,8 @@ public final class SimulatedGroupRestores {
     }
 
     private static boolean reports(Server server, String name, String text) {
-        return HostsView.of(server.catalog).problems().stream()
+        HostsView view = HostsView.of(server.catalog);
+        return Stream.concat(view.problems().stream(), view.warnings().stream())
                 .anyMatch(problem -> problem.contains("group '" + name + "'") && problem.contains(text));
     }
 

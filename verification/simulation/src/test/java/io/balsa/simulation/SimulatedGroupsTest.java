@@ -37,6 +37,18 @@ class SimulatedGroupsTest {
     }
 
     @Test
+    void noChangeOfHostsSplitsTheirQuorum() {
+        long seeds = Long.getLong("balsa.simulation.groupSeeds", 15);
+        long changes = 0;
+        for (long seed = 1; seed <= seeds; seed++) {
+            SimulationResult result = SimulatedRosters.run(seed);
+            assertThat(result.violation()).as("seed %d", seed).isEmpty();
+            changes += result.operations();
+        }
+        assertThat(changes).isGreaterThan(seeds);
+    }
+
+    @Test
     void noEditedListBootstrapsASecondGroup() {
         long groups = 0;
         for (long seed = 1; seed <= 50; seed++) {

@@ -5,6 +5,7 @@ import io.balsa.raft.catalog.CatalogEntry;
 import io.balsa.raft.catalog.CatalogHost;
 import io.balsa.raft.catalog.GroupCatalog;
 import io.balsa.raft.catalog.HostCalls;
+import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.catalog.Roster;
@@ -265,8 +266,14 @@ final class SimulatedHost {
             Restore restore = Restore.of(
                     Optional.ofNullable(entries.get(group)),
                     unfinished,
+                    backup.definition(),
                     Configuration.of(Map.of(catalog.roster().idOf(id), id + ":7000")),
                     new UUID(0, random.nextLong()));
+            if (HostsView.of(catalog).warnings().stream()
+                    .anyMatch(warning ->
+                            warning.contains("group '" + group + "'") && warning.contains("stops counting"))) {
+                cluster.shrunk.add(group);
+            }
             cluster.backups.put(restore.wanted().properties(), backup);
             crashIfDue();
             orders.put(group, new Order(restore, backup));
@@ -407,7 +414,10 @@ final class SimulatedHost {
 
         @Override
         public void send(NodeId to, byte[] message) {
-            cluster.carry(id, to, false, there -> there.catalog.received(id, message));
+            boolean isRoster = message[0] == '!';
+            if (!(isRoster ? cluster.losingRosters : cluster.losingEntries).contains(to)) {
+                cluster.carry(id, to, false, there -> there.catalog.received(id, message));
+            }
         }
 
         @Override

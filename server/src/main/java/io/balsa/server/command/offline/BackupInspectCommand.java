@@ -1,5 +1,7 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.catalog.GroupDefinition;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.GroupBackup;
@@ -70,7 +72,18 @@ final class BackupInspectCommand implements Callable<Integer> {
         json.put("state", files.isPresent() ? "disk" : "memory");
         files.ifPresent(count -> json.put("files", count));
         String kind = files.isPresent() ? "on disk, in " + files.getAsLong() + " files" : "in memory";
-        output.print(json, table(backup, List.of(List.of("state", "an application's, " + kind))));
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("state", "an application's, " + kind));
+        if (!backup.origin().catalogEntry().isEmpty()) {
+            GroupDefinition definition = NewCluster.definitionOf(new GroupBackup(backup));
+            List<String> hosts =
+                    definition.hosts().stream().map(NodeId::value).sorted().toList();
+            json.put("hosts", hosts);
+            json.put("properties", definition.properties());
+            rows.add(List.of("hosts", String.join(",", hosts)));
+            rows.add(List.of("properties", definition.properties().toString()));
+        }
+        output.print(json, table(backup, rows));
         return ExitCode.OK.code();
     }
 

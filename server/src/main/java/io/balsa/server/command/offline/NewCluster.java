@@ -1,6 +1,7 @@
 package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.DataDirectoryException;
+import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.catalog.Restore;
 import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.core.Configuration;
@@ -11,6 +12,7 @@ import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.DirectoryOfNewCluster;
 import io.balsa.raft.storage.FormerGroup;
 import io.balsa.raft.storage.GenerationStart;
+import io.balsa.raft.storage.GroupBackup;
 import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.ImportedStore;
@@ -174,15 +176,21 @@ final class NewCluster {
             throw new CommandFailure(ExitCode.USAGE, "--group: this is the data of a coordination cluster");
         }
         SnapshotMetadata first = beginning(former.metadata());
-        create(first, snapshot -> write(former, first, snapshot));
+        create(first, definitionOf(new GroupBackup(former)), snapshot -> write(former, first, snapshot));
         output.print(json(event, former.origin().clusterId(), former.metadata()), lines(former));
     }
 
     /** Creates the data directory of a member of an application's group, and says what to do next. */
     void create(String event, String formerClusterId, FormerGroup former, Output output) {
         SnapshotMetadata first = beginning(former.last());
-        create(first, snapshot -> former.seed(directory(), first, snapshot));
-        output.print(json(event, formerClusterId, former.last()), linesOfGroup(formerClusterId, former.last()));
+        GroupDefinition definition = definitionOf(former);
+        create(first, definition, snapshot -> former.seed(directory(), first, snapshot));
+        List<String> lines = new ArrayList<>(linesOfGroup(formerClusterId, former.last()));
+        if (!group.isEmpty() && !isStaged() && definition.hosts().size() > 1) {
+            lines.add("Hosts with eachGroup(…) do that by themselves, until the group has its "
+                    + definition.hosts().size() + " voters again.");
+        }
+        output.print(json(event, formerClusterId, former.last()), lines);
     }
 
     /** Creates the data directory of the first member of an application's group from a database, and says what to do next. */
@@ -196,7 +204,7 @@ final class NewCluster {
             throw new CommandFailure(ExitCode.USAGE, "--from: " + e.getMessage(), e);
         }
         SnapshotMetadata first = beginning(store.last());
-        create(first, snapshot -> store.seed(directory(), first, snapshot));
+        create(first, definitionOf(store), snapshot -> store.seed(directory(), first, snapshot));
         output.print(json("imported").with("from", source.toString()), linesOfGroup("a copy of " + source));
     }
 
@@ -204,7 +212,16 @@ final class NewCluster {
         return beginning(last, Configuration.of(Map.of(member(), config.self().endpoint())));
     }
 
-    private void create(SnapshotMetadata first, DirectoryOfNewCluster.State state) {
+    /** The properties and hosts that came with the data. */
+    static GroupDefinition definitionOf(FormerGroup former) {
+        try {
+            return GroupDefinition.of(former.catalogEntry(), former.last().configuration());
+        } catch (IllegalArgumentException e) {
+            throw BackupInspectCommand.unusable("the group's catalog entry", e);
+        }
+    }
+
+    private void create(SnapshotMetadata first, GroupDefinition definition, DirectoryOfNewCluster.State state) {
         try {
             if (group.isEmpty()) {
                 DirectoryOfNewCluster.create(
@@ -216,10 +233,20 @@ final class NewCluster {
             // An earlier order must not find half of this data.
             GroupFiles.discardRestore(host, group);
             DirectoryOfNewCluster.createOnHost(
-                    directory(), config.clusterId(), member(), first, config.encryption(), state);
+                    directory(), config.clusterId(), member(), first, config.encryption(), snapshot -> {
+                        state.writeTo(snapshot);
+                        if (!isStaged()) {
+                            Restore.entryWithoutOrder(definition)
+                                    .ifPresent(entry -> GroupFiles.saveFirstEntry(directory(), entry));
+                        }
+                    });
             if (isStaged()) {
                 Restore order = Restore.of(
-                        GroupFiles.entryIn(host, group), unfinished, first.configuration(), UUID.randomUUID());
+                        GroupFiles.entryIn(host, group),
+                        unfinished,
+                        definition,
+                        first.configuration(),
+                        UUID.randomUUID());
                 GroupFiles.orderRestore(host, group, order.encode());
             }
         } catch (DataDirectoryException e) {

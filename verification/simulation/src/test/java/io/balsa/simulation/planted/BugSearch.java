@@ -10,6 +10,7 @@ import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
 import io.balsa.simulation.SimulatedRestores;
 import io.balsa.simulation.SimulatedRollouts;
+import io.balsa.simulation.SimulatedRosters;
 import io.balsa.simulation.SimulatedSickness;
 import io.balsa.simulation.SimulatedStores;
 import io.balsa.simulation.SimulationOptions;
@@ -48,6 +49,7 @@ final class BugSearch {
             case GROWTH -> SimulatedGrowth.run(seed);
             case GROUPS -> SimulatedGroups.run(seed);
             case GROUP_RESTORES -> SimulatedGroupRestores.run(seed);
+            case ROSTERS -> SimulatedRosters.run(seed);
         };
     }
 

@@ -40,6 +40,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         PARTITIONS,
         GROUPS,
         GROUP_RESTORES,
+        ROSTERS,
         GROWTH,
         RESTORES,
         ROLLOUTS,
@@ -72,6 +73,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
         }
         if (name.startsWith("replaced group ") || name.startsWith("roster ")) {
             return Scenario.GROUP_RESTORES;
+        }
+        if (name.startsWith("host quorum ")) {
+            return Scenario.ROSTERS;
         }
         if (name.startsWith("sleeping group ")) {
             return Scenario.IDLE_GROUPS;

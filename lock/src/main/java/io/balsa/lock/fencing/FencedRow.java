@@ -83,10 +83,8 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
             throws SQLException {
         Tokens.check(token);
         requireTransaction(connection);
-        if (terminates) {
-            PostgresWait.displace(
-                    connection, this, resource, key, token, () -> write(connection, resource, key, token, missing));
-        }
+        PostgresWait.displace(
+                connection, this, resource, key, token, () -> write(connection, resource, key, token, missing));
         write(connection, resource, key, token, missing);
     }
 
@@ -151,7 +149,7 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
             if (!isTimeout || Math.round(SystemClock.INSTANCE.nanosSince(began) / 1e9) < waitSeconds) {
                 throw e;
             }
-            throw timedOut(resource, e);
+            throw timedOut(resource, waitSeconds, e);
         } finally {
             // H2 applies it to the whole connection.
             if (!statement.isClosed()) {
@@ -160,10 +158,10 @@ record FencedRow(String table, String keyColumn, String tokenColumn, int waitSec
         }
     }
 
-    SQLException timedOut(String resource, SQLException cause) {
+    SQLException timedOut(String resource, long seconds, SQLException cause) {
         return new SQLTransactionRollbackException(
                 "another transaction has kept the fence of '" + resource + "' in " + table + " locked for "
-                        + waitSeconds
+                        + seconds
                         + " s; roll back and retry. If a former holder is frozen, terminate its connection,"
                         + " or let the database do so (MariaDB: idle_transaction_timeout)",
                 SERIALIZATION_FAILURE,

@@ -29,7 +29,8 @@ import java.util.Objects;
  * Roll back and repeat these, as always at that level.
  *
  * <p>A guard waits for other transactions as long as the database allows, or {@linkplain #withLockWait as configured}. On PostgreSQL, it
- * {@linkplain #withTermination terminates} the connection of a holder with an older token that stays idle.
+ * {@linkplain #withTermination terminates} the connection of a holder with an older token that stays idle. If it can't, and no
+ * timeout is set, it fails with SQL state 40001 once that holder has been idle for 10 s, or after 60 s if its activity is not visible.
  *
  * <p>Resource names that are equal in the column's collation share a fence. So use a case-sensitive collation, or names that
  * differ in more than case. Never delete a row, or older tokens are accepted again.
@@ -64,8 +65,8 @@ public final class JdbcFence {
     }
 
     /**
-     * Returns a fence whose guards wait this long for a locked row, and then fail with SQL state 40001. By default, only the database's
-     * timeouts apply, and shorter ones always do.
+     * Returns a fence whose guards wait this long for a locked row, and then fail with SQL state 40001. A shorter timeout of
+     * the database still applies. The {@linkplain JdbcFence class comment} describes the default.
      *
      * @param wait rounded down to seconds
      * @throws IllegalArgumentException unless it is from 1 s to 24 h

@@ -7,7 +7,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Savepoint;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds and terminates the PostgreSQL transactions that have guarded a resource with an older token than one guard's.
+ * Finds the PostgreSQL transactions that may block one guard, and terminates those that have guarded its resource with an older token.
  *
  * <p>An uncommitted token is invisible, so each guard publishes it in {@code pg_locks}: as two shared advisory locks, each with half of the
  * resource's hash and half of the token. They block nothing, and last as long as the transaction.
@@ -57,6 +57,16 @@ final class PostgresHolders {
                 AND (max(objid::bigint) FILTER (WHERE objsubid = 2 AND classid = ?::oid) << 32)
                   + max(objid::bigint) FILTER (WHERE objsubid = 2 AND classid = ?::oid) < ?)""";
 
+    /** Omits transactions that wait for a row, as other guards do. */
+    private static final String WRITERS =
+            """
+            FROM pg_stat_activity a JOIN (
+              SELECT pid, min(virtualtransaction) AS id, bool_or(objsubid = 2 AND objid = ?::oid) AS same_token
+              FROM pg_locks GROUP BY pid
+              HAVING bool_or(relation = ?::oid AND mode = 'RowExclusiveLock')
+                AND bool_and(granted OR locktype NOT IN ('tuple', 'transactionid'))) writers USING (pid)
+            WHERE datname = current_database() AND pid <> pg_backend_pid()""";
+
     /** Not {@code state}: a client that freezes within a batch, a COPY or a large result leaves its connection "active". */
     private static final String IDLE_AT =
             """
@@ -70,7 +80,7 @@ final class PostgresHolders {
     private static final Map<String, Boolean> SUPPORT = new ConcurrentHashMap<>();
 
     /**
-     * The connection of a former holder.
+     * The connection of a transaction that may have locked the row.
      *
      * @param isVisible whether this user can see its activity
      * @param idleAt changes whenever it makes progress; null unless the server is waiting for its client
@@ -80,6 +90,9 @@ final class PostgresHolders {
             return idleAt != null;
         }
     }
+
+    /** A transaction that has written to the fence's table. PostgreSQL does not reliably show which of them has locked a row. */
+    record TableWriter(Holder holder, String transaction, boolean hasSameToken) {}
 
     private record Context(long tableOid, boolean hasRole) {}
 
@@ -108,20 +121,42 @@ final class PostgresHolders {
     }
 
     void publish() throws SQLException {
-        hasRows(connection, PUBLISH, high, (int) (token >>> 32), low, (int) token);
+        if (row.terminates()) {
+            hasRows(connection, PUBLISH, high, (int) (token >>> 32), low, (int) token);
+        } else {
+            // The lower half alone identifies the lease, but never counts as an older token.
+            hasRows(connection, PUBLISH, low, (int) token, low, (int) token);
+        }
+    }
+
+    boolean tryLockRow() throws SQLException {
+        String sql = "SELECT 1 FROM " + row.table() + row.whereNotNewer() + " FOR NO KEY UPDATE SKIP LOCKED";
+        return hasRows(connection, sql, key, token);
     }
 
     /** Never waits. Returns no holders if it has locked the row. */
     List<Holder> lockRowOrListOlder() throws SQLException {
-        String tryLock = "SELECT 1 FROM " + row.table() + row.whereNotNewer() + " FOR NO KEY UPDATE SKIP LOCKED";
-        if (hasRows(connection, tryLock, key, token)) {
+        if (tryLockRow()) {
             return List.of();
         }
         Context context = context();
         String sql = "SELECT pid, state_change IS NOT NULL, " + idleAt() + " " + OLDER;
-        RowReader<Holder> reader = result -> new Holder(result.getInt(1), result.getBoolean(2), result.getString(3));
+        RowReader<Holder> reader = PostgresHolders::readHolder;
         Object[] parameters = {context.tableOid(), high, low, token};
         return context.hasRole() ? queryAsLogin(sql, reader, parameters) : query(connection, sql, reader, parameters);
+    }
+
+    List<TableWriter> listWriters() throws SQLException {
+        Context context = context();
+        String sql = "SELECT pid, state_change IS NOT NULL, " + idleAt() + ", id, same_token " + WRITERS;
+        RowReader<TableWriter> reader =
+                result -> new TableWriter(readHolder(result), result.getString(4), result.getBoolean(5));
+        Object[] parameters = {(int) token, context.tableOid()};
+        return context.hasRole() ? queryAsLogin(sql, reader, parameters) : query(connection, sql, reader, parameters);
+    }
+
+    private static Holder readHolder(ResultSet result) throws SQLException {
+        return new Holder(result.getInt(1), result.getBoolean(2), result.getString(3));
     }
 
     /** Terminates a holder unless it has made progress meanwhile. Returns false if this user lacks the privilege. */
@@ -155,13 +190,21 @@ final class PostgresHolders {
 
     /** Connections belong to the user that logged in, so a role from SET ROLE has no access to them. The rollback restores the role. */
     private <T> List<T> queryAsLogin(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        Savepoint before = connection.setSavepoint();
+        savepoint(connection, "SAVEPOINT");
         try {
             hasRows(connection, "SELECT set_config('role', 'none', true)");
             return query(connection, sql, reader, parameters);
         } finally {
-            connection.rollback(before);
-            connection.releaseSavepoint(before);
+            savepoint(connection, "ROLLBACK TO", "RELEASE");
+        }
+    }
+
+    /** Uses SQL, since the driver rejects JDBC's savepoints in an XA transaction. */
+    static void savepoint(Connection connection, String... commands) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String command : commands) {
+                statement.execute(command + " balsa_guard");
+            }
         }
     }
 

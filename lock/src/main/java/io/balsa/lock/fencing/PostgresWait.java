@@ -1,11 +1,11 @@
 package io.balsa.lock.fencing;
 
 import io.balsa.lock.fencing.PostgresHolders.Holder;
+import io.balsa.lock.fencing.PostgresHolders.TableWriter;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One guard's wait for former holders on PostgreSQL. It terminates those that stay idle; an idle timeout would also hit valid holders.
+ * One guard's wait for former holders on PostgreSQL. It terminates those that stay idle, or fails if it can't.
+ * An idle timeout would also hit valid holders.
  *
  * <p>A connection that waits for a row can't observe its holder, and PostgreSQL can't detect the deadlock of one that only polls. So the guard
  * polls while a holder is idle, and otherwise waits for the row, a little longer than {@code deadlock_timeout} at a time.
@@ -25,6 +26,12 @@ final class PostgresWait {
     private static final long MIN_IDLE_MILLIS = 2_000;
     private static final long DEFAULT_IDLE_MILLIS = 5_000;
     private static final long MAX_IDLE_MILLIS = 30_000;
+
+    /** Without any configured timeout, a guard waits this long for an idle transaction that it can't terminate. */
+    private static final long FROZEN_WAIT_MILLIS = 10_000;
+
+    /** The same for a transaction whose activity it may not see. */
+    private static final long INVISIBLE_WAIT_MILLIS = 60_000;
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
     private static final String SET_LOCK_TIMEOUT = "SELECT set_config('lock_timeout', ?::text, true)";
@@ -64,7 +71,7 @@ final class PostgresWait {
         return timeout == 0 ? Long.MAX_VALUE : timeout;
     }
 
-    /** Publishes the token, and returns when the row is not locked by a holder that could be terminated. Does nothing in other databases. */
+    /** Publishes the token, and returns when the row is ours, or a configured timeout bounds the wait. Does nothing in other databases. */
     static void displace(Connection connection, FencedRow row, String resource, Object key, long token, Write write)
             throws SQLException {
         if (!PostgresHolders.isSupported(connection)) {
@@ -72,9 +79,15 @@ final class PostgresWait {
         }
         PostgresHolders holders = new PostgresHolders(connection, row, resource, key, token);
         holders.publish();
-        List<Holder> older = holders.lockRowOrListOlder();
-        if (!older.isEmpty()) {
-            new PostgresWait(connection, row, resource, write).await(holders, older);
+        if (holders.tryLockRow()) {
+            return;
+        }
+        PostgresWait wait = new PostgresWait(connection, row, resource, write);
+        if (row.terminates()) {
+            wait.terminateIdle(holders, holders.lockRowOrListOlder());
+        }
+        if (Math.min(wait.fenceLimitMillis, wait.databaseLimitMillis) == Long.MAX_VALUE && !holders.tryLockRow()) {
+            wait.awaitUnlessFrozen(holders);
         }
     }
 
@@ -86,7 +99,7 @@ final class PostgresWait {
         return Math.max(MIN_IDLE_MILLIS, Math.min(idle, databaseLimitMillis / 2));
     }
 
-    private void await(PostgresHolders holders, List<Holder> first) throws SQLException {
+    private void terminateIdle(PostgresHolders holders, List<Holder> first) throws SQLException {
         long maxIdleMillis = maxIdleMillis(fenceLimitMillis, databaseLimitMillis);
         long limitMillis = Math.max(maxIdleMillis, Math.min(fenceLimitMillis, databaseLimitMillis));
         // A holder that has made progress is another key.
@@ -123,33 +136,62 @@ final class PostgresWait {
                     && waitedMillis < limitMillis
                     && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-            } else if (tryWrite(limitMillis - waitedMillis)) {
+            } else if (tryWrite(Math.min(limitMillis - waitedMillis, deadlockTimeoutMillis + POLL_MILLIS))) {
                 return;
             }
         }
     }
 
+    /** The blocker is among the writers that outlast an attempt, so the guard gives up only if all of those are frozen. */
+    private void awaitUnlessFrozen(PostgresHolders holders) throws SQLException {
+        long attemptMillis = Math.max(FROZEN_WAIT_MILLIS, deadlockTimeoutMillis + POLL_MILLIS);
+        List<TableWriter> before = holders.listWriters();
+        for (long waitedMillis = attemptMillis; !tryWrite(attemptMillis); waitedMillis += attemptMillis) {
+            List<TableWriter> after = holders.listWriters();
+            if (areFrozen(before, after, waitedMillis)) {
+                throw row.timedOut(resource, TimeUnit.MILLISECONDS.toSeconds(waitedMillis), null);
+            }
+            before = after;
+        }
+    }
+
+    static boolean areFrozen(List<TableWriter> before, List<TableWriter> after, long waitedMillis) {
+        List<String> earlier = before.stream().map(TableWriter::transaction).toList();
+        List<TableWriter> lasting = after.stream()
+                .filter(writer -> earlier.contains(writer.transaction()))
+                .toList();
+        return !lasting.isEmpty()
+                && before.containsAll(lasting)
+                && lasting.stream().noneMatch(TableWriter::hasSameToken)
+                && lasting.stream()
+                        .map(TableWriter::holder)
+                        .allMatch(
+                                holder -> holder.isVisible() ? holder.isIdle() : waitedMillis >= INVISIBLE_WAIT_MILLIS);
+    }
+
     /** Returns false if the row stays locked, or throws if there was no time left. */
-    private boolean tryWrite(long remainingMillis) throws SQLException {
-        long timeoutMillis = Math.max(1, Math.min(remainingMillis, deadlockTimeoutMillis + POLL_MILLIS));
-        Savepoint before = connection.setSavepoint();
-        boolean isWritten = false;
+    private boolean tryWrite(long timeoutMillis) throws SQLException {
+        PostgresHolders.savepoint(connection, "SAVEPOINT");
         try {
-            PostgresHolders.hasRows(connection, SET_LOCK_TIMEOUT, timeoutMillis);
+            PostgresHolders.hasRows(connection, SET_LOCK_TIMEOUT, Math.max(1, timeoutMillis));
             write.run();
             PostgresHolders.hasRows(connection, SET_LOCK_TIMEOUT, lockTimeoutMillis);
-            isWritten = true;
+            PostgresHolders.savepoint(connection, "RELEASE");
+            return true;
+        } catch (RuntimeException e) {
+            // After a stale token, the transaction is still usable, and must get its lock_timeout back.
+            PostgresHolders.savepoint(connection, "ROLLBACK TO", "RELEASE");
+            throw e;
         } catch (SQLException e) {
             if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                 throw e;
             }
-            if (remainingMillis <= 0) {
-                throw fenceLimitMillis <= databaseLimitMillis ? row.timedOut(resource, e) : e;
+            if (timeoutMillis <= 0) {
+                throw fenceLimitMillis <= databaseLimitMillis ? row.timedOut(resource, row.waitSeconds(), e) : e;
             }
-            connection.rollback(before);
+            PostgresHolders.savepoint(connection, "ROLLBACK TO", "RELEASE");
+            return false;
         }
-        connection.releaseSavepoint(before);
-        return isWritten;
     }
 
     private void warnOfPrivileges(Holder holder) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.backends.DatabaseServer;
+import io.balsa.lock.fencing.PostgresHolders.Holder;
+import io.balsa.lock.fencing.PostgresHolders.TableWriter;
 import io.balsa.testrules.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +21,9 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import javax.sql.XAConnection;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyManager;
+import org.postgresql.xa.PGXADataSource;
 
 /** To a real database, a frozen holder is a connection that sends nothing after its guard. */
 @Tag("slow")
@@ -282,6 +288,101 @@ class FrozenHolderTest {
             }
             guard.get();
             next.commit();
+        }
+    }
+
+    @Test
+    void byDefaultGuardsFailBehindIdleHoldersThatTheyCannotTerminate() throws SQLException {
+        try (Connection earlierRelease = postgres.begin(APP);
+                Connection exempt = postgres.begin(APP);
+                Connection otherUser = postgres.begin(APP);
+                Connection first = postgres.begin(APP);
+                Connection second = postgres.begin(APP);
+                Connection third = postgres.begin(APP);
+                Connection observer = postgres.begin("&user=observer")) {
+            execute(earlierRelease, "INSERT INTO fence VALUES ('unpublished', 1)");
+            FENCE.guard(exempt, "exempt", 1);
+            exempt.commit();
+            FENCE.withTermination(false).guard(exempt, "exempt", 1);
+            FENCE.guard(otherUser, "observed", 1);
+            List<Future<?>> guards = List.of(
+                    guardAsync(FENCE, first, "unpublished", 2),
+                    guardAsync(FENCE, second, "exempt", 2),
+                    guardAsync(FENCE.withTermination(false), third, "exempt", 2),
+                    guardAsync(FENCE, observer, "observed", 2));
+            for (Future<?> guard : guards) {
+                assertThatThrownBy(guard::get)
+                        .hasCauseInstanceOf(SQLTransactionRollbackException.class)
+                        .hasMessageContaining("locked for");
+            }
+            earlierRelease.commit();
+            exempt.commit();
+            otherUser.commit();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void aGuardWaitsForAnIdleTransactionWithTheSameToken(boolean terminates) throws Exception {
+        JdbcFence fence = FENCE.withTermination(terminates);
+        try (Connection first = postgres.begin(APP);
+                Connection second = postgres.begin(APP);
+                Connection otherWork = postgres.begin(APP)) {
+            fence.guard(first, "same", TOKEN);
+            Future<?> guard = guardAsync(fence, second, "same", TOKEN);
+            valueOf(otherWork, "pg_sleep(13)");
+            first.commit();
+            guard.get();
+        }
+    }
+
+    @Test
+    void aGuardGivesUpOnlyIfNoPossibleBlockerWorks() {
+        TableWriter idle = new TableWriter(new Holder(1, true, "12:00"), "1/1", false);
+        TableWriter idleAgain = new TableWriter(new Holder(1, true, "12:01"), "1/1", false);
+        TableWriter working = new TableWriter(new Holder(2, true, null), "2/1", false);
+        List<TableWriter> invisible = List.of(new TableWriter(new Holder(3, false, null), "3/1", false));
+
+        assertThat(PostgresWait.areFrozen(List.of(idle), List.of(idle, working), 10_000))
+                .isTrue();
+        assertThat(PostgresWait.areFrozen(List.of(idle, working), List.of(idle, working), 60_000))
+                .isFalse();
+        assertThat(PostgresWait.areFrozen(List.of(idle), List.of(idleAgain), 60_000))
+                .isFalse();
+        assertThat(PostgresWait.areFrozen(List.of(working), List.of(idle), 60_000))
+                .isFalse();
+        assertThat(PostgresWait.areFrozen(invisible, invisible, 50_000)).isFalse();
+        assertThat(PostgresWait.areFrozen(invisible, invisible, 60_000)).isTrue();
+    }
+
+    @Test
+    void aStaleTokenLeavesTheLockTimeoutUnchanged() throws SQLException {
+        try (Connection connection = postgres.begin(APP)) {
+            FENCE.guard(connection, "stale", 2);
+            assertThatThrownBy(() -> FENCE.guard(connection, "stale", 1)).isInstanceOf(StaleTokenException.class);
+            assertThat(valueOf(connection, "current_setting('lock_timeout')")).isEqualTo("0");
+        }
+    }
+
+    private record TestXid(int getFormatId, byte[] getGlobalTransactionId, byte[] getBranchQualifier) implements Xid {}
+
+    @Test
+    @Tag("full")
+    void terminationWorksInAnXaTransaction() throws Exception {
+        JdbcRowFence rows = JdbcRowFence.on("orders", "id", "token");
+        PGXADataSource source = new PGXADataSource();
+        source.setUrl(postgres.url());
+        XAConnection xa = source.getXAConnection();
+        try (Connection frozen = postgres.begin("");
+                Connection next = xa.getConnection()) {
+            rows.guard(frozen, 3, 1);
+            next.setAutoCommit(false);
+            xa.getXAResource().start(new TestXid(1, new byte[1], new byte[1]), XAResource.TMNOFLAGS);
+            rows.guard(next, 3, 2);
+            assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
+        } finally {
+            xa.close();
         }
     }
 

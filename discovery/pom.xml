@@ -97,6 +97,13 @@
       <version>${snappy.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- To test that ServiceClient recognizes the failures of RestClient. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <version>6.2.19</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Real nodes in one process. -->
     <dependency>
       <groupId>io.balsa</groupId>

@@ -126,10 +126,7 @@ public final class CallFailures {
         return CLIENT_WRAPPERS.contains(failure.getClass().getName())
                 // Mono.block(timeout)
                 || (cause instanceof TimeoutException
-                        && isThrownIn(failure, "reactor.core.publisher.BlockingSingleSubscriber."))
-                // new RuntimeException(cause), which only gets a checked exception out of a lambda
-                || (failure.getClass() == RuntimeException.class
-                        && cause.toString().equals(failure.getMessage()));
+                        && isThrownIn(failure, "reactor.core.publisher.BlockingSingleSubscriber."));
     }
 
     /** The failure without the wrappers that futures and streams put around it. */

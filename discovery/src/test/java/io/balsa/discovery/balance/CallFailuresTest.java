@@ -40,6 +40,9 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
 
 /** The rules are about what the JDK throws, so it is asked, at ports of this test. */
@@ -59,6 +62,13 @@ class CallFailuresTest {
                 () -> http.send(request, BodyHandlers.ofString()),
                 () -> http.sendAsync(request, BodyHandlers.ofString()).join(),
                 () -> http.sendAsync(request, BodyHandlers.ofString()).get(),
+                () -> RestClient.create()
+                        .post()
+                        .uri(uri)
+                        .body("order")
+                        .retrieve()
+                        .body(String.class),
+                () -> new RestTemplate().postForObject(uri, "order", String.class),
                 () -> ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode());
     }
 
@@ -209,7 +219,7 @@ class CallFailuresTest {
     void onlyKnownWrappersAreSearched() {
         assertThat(List.of(
                         catchThrowable(Mono.error(new ConnectException())::block),
-                        new CompletionException(new RuntimeException(new ConnectException())),
+                        new CompletionException(Exceptions.propagate(new ConnectException())),
                         new SocketTimeoutException("Connect timed out"),
                         new SocketTimeoutException("Connect Timeout")))
                 .allMatch(CallFailures::isNotSent)
@@ -222,10 +232,10 @@ class CallFailuresTest {
                 .noneMatch(CallFailures::isNotSent)
                 .allMatch(CallFailures::isOfInstance);
         assertThat(List.of(
-                        new RuntimeException(new SQLException(new ConnectException())),
-                        new RuntimeException("charged, but the receipt was not mailed", new ConnectException()),
-                        new RuntimeException(new JsonParseException("not JSON")),
-                        new RuntimeException(new IOException(new InterruptedException()))))
+                        Exceptions.propagate(new SQLException(new ConnectException())),
+                        new RuntimeException(new ConnectException()),
+                        Exceptions.propagate(new JsonParseException("not JSON")),
+                        Exceptions.propagate(new IOException(new InterruptedException()))))
                 .noneMatch(CallFailures::isNotSent)
                 .noneMatch(CallFailures::isOfInstance);
     }

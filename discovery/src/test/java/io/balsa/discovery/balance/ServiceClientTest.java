@@ -3,6 +3,7 @@ package io.balsa.discovery.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
 import io.balsa.statemachine.session.ServiceInstance;
@@ -20,8 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.web.client.RestClient;
 import reactor.core.Exceptions;
-import reactor.core.publisher.Mono;
 
 class ServiceClientTest {
     /** Lets each wait be over at once, and keeps how long it was. */
@@ -239,12 +240,13 @@ class ServiceClientTest {
     }
 
     @Test
-    void theWrapperOfAnHttpClientFailsOverAndEjects() {
+    void restClientFailsOverAndEjects() {
+        RestClient down = RestClient.create("http://127.0.0.1:" + LocalPorts.free());
         for (int i = 0; i < 90; i++) {
             client.call(instance -> {
                 called.add(instance.id());
                 return instance.id().equals("i0")
-                        ? Mono.error(new ConnectException()).block()
+                        ? down.post().body("order").retrieve().body(String.class)
                         : "ok";
             });
         }

@@ -90,6 +90,7 @@ final class CheckpointAttempt {
             space.require(copiedBytes, 0);
         } catch (Exception | Error e) {
             if (DiskSpace.isShortage(e) || running.hasTakenReserve()) {
+                running.overflowed();
                 problems.ranOutOfSpace(copiedBytes > 0 ? copiedBytes : running.usableAtStart());
             }
             StoreDirectory.deleteQuietly(files);

@@ -336,6 +336,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     private List<byte[]> write(List<DiskState.Command> commands, long firstIndex, StorePosition last) {
         RunningCopy.awaitSpace();
+        long overflows = RunningCopy.overflows();
         try {
             List<byte[]> results = store.apply(Collections.unmodifiableList(commands), last.encode(group));
             if (results == null || results.size() != commands.size()) {
@@ -344,11 +345,36 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             }
             return results;
         } catch (Exception failure) {
+            String name = store.getClass().getSimpleName();
+            if (RunningCopy.hasCaused(failure, overflows) && reopensUnchanged()) {
+                return write(commands, firstIndex, last);
+            }
             throw new CommandFailedException(
-                    store.getClass().getSimpleName() + " failed on the entries " + firstIndex + " to " + last.index()
+                    name + " failed on the entries " + firstIndex + " to " + last.index()
                             + " with " + failure
                             + ". Remove the cause, and start this member again; it then applies them again",
                     failure);
+        }
+    }
+
+    /** Drops what a failed batch has left in the store, as a restart would. Returns whether the store is still just before that batch. */
+    private boolean reopensUnchanged() {
+        if (!tryLock(TimeUnit.SECONDS.toNanos(CLOSE_SECONDS))) {
+            return false;
+        }
+        try {
+            StorePosition before = position;
+            long visible = visibleIndex;
+            closeStore();
+            openStore();
+            visibleIndex = visible;
+            if (position.index() < before.index()) {
+                // No read may see it, since it lacks commands that were acknowledged.
+                closeStore();
+            }
+            return position.equals(before);
+        } finally {
+            lock.writeLock().unlock();
         }
     }
 

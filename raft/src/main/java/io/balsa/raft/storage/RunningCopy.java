@@ -9,22 +9,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
  * A checkpoint that a store is writing. Only the store knows whether it links or copies its files, and nothing can safely stop it. A write that meets a
  * full disk would halt its member. So once a copy takes the disk's reserve, the other writers of this process wait until it has failed and is deleted.
- * Thread-safe.
+ * An apply that was already running is retried; see {@link #hasCaused}. Thread-safe.
  */
 final class RunningCopy {
     private static final List<RunningCopy> IN_PROCESS = new CopyOnWriteArrayList<>();
-    private static final long POLL_MILLIS = 100;
+    private static final AtomicLong OVERFLOWS = new AtomicLong();
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A copy that has not grown for this long hangs, and holds up no writer until it continues. */
     private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final Thread copier = Thread.currentThread();
+    private final CountDownLatch finished = new CountDownLatch(1);
     private final DiskSpace space;
     private final Path files;
     private final long usableAtStart;
@@ -33,7 +37,6 @@ final class RunningCopy {
     // Guarded by this.
     private long seenBytes = -1;
     private long grownNanos;
-    private boolean isOver;
 
     private RunningCopy(DiskSpace space, Path files) {
         this.files = files;
@@ -55,17 +58,47 @@ final class RunningCopy {
         IN_PROCESS.forEach(RunningCopy::await);
     }
 
-    private synchronized void await() {
-        try {
-            while (!isOver && !Thread.currentThread().equals(copier) && isFillingDisk()) {
-                wait(POLL_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** How many copies of this process have run out of space. */
+    static long overflows() {
+        return OVERFLOWS.get();
+    }
+
+    /**
+     * Whether a copy has run out of space during a write that has failed.
+     *
+     * @param overflowsBefore the {@link #overflows} when the write began
+     */
+    static boolean hasCaused(Exception failure, long overflowsBefore) {
+        awaitSpace();
+        if (DiskSpace.isShortage(failure) && overflows() == overflowsBefore) {
+            // A store may free the space of its copy before it reports the failure.
+            IN_PROCESS.forEach(copy -> copy.runsAfter(HUNG_NANOS));
+        }
+        return overflows() != overflowsBefore;
+    }
+
+    /** Notes that this copy has run out of space. */
+    void overflowed() {
+        OVERFLOWS.incrementAndGet();
+    }
+
+    private void await() {
+        boolean mustWait = !Thread.currentThread().equals(copier);
+        while (mustWait) {
+            mustWait = isFillingDisk() && runsAfter(POLL_NANOS);
         }
     }
 
-    private boolean isFillingDisk() {
+    private boolean runsAfter(long nanos) {
+        try {
+            return !finished.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private synchronized boolean isFillingDisk() {
         if (!hasTakenReserve()) {
             return false;
         }
@@ -109,9 +142,8 @@ final class RunningCopy {
     }
 
     /** Releases the writers. Delete a failed copy first. */
-    synchronized void finish() {
+    void finish() {
         IN_PROCESS.remove(this);
-        isOver = true;
-        notifyAll();
+        finished.countDown();
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.raft.health;
 
 /**
  * Recognizes slowness that follows the leadership. A <em>warm-up</em> is a pause of the state that begins soon after its member's election, as when each
- * new leader loads its jobs. The first one looks like a hang, and its leader hands over. But if an earlier leader had one too, another handover would
+ * new leader loads its jobs. It looks like a hang, so its leader hands over. But a handover to a member that has had one too would
  * only start it again. Reads no clock. Used by the driver only, unless a method says otherwise.
  */
 public final class LeaderWarmup {
@@ -12,11 +12,8 @@ public final class LeaderWarmup {
     /** A read may begin later, as that of a scheduler with an initial delay does: within a minute by default. */
     private static final int READ_ONSET_TOLERANCES = 20;
 
-    /** For how long a leader may keep a member from trying that has had no warm-up: a minute by default. */
-    private static final int MAX_UNTRIED_TOLERANCES = 20;
-
-    /** The same for a member that has had one: ten minutes by default. */
-    private static final int MAX_TRIED_TOLERANCES = 200;
+    /** A longer pause counts as a hang, whatever the other members have had: ten minutes by default. */
+    private static final int MAX_TOLERANCES = 200;
 
     private final long toleranceNanos;
     private boolean isMeasuring;
@@ -24,7 +21,6 @@ public final class LeaderWarmup {
     private long onsetNanos;
     private long sinceOnsetNanos;
     private boolean isRead;
-    private long formerNanos;
     private volatile long pauseNanos;
 
     LeaderWarmup(long toleranceNanos) {
@@ -32,7 +28,6 @@ public final class LeaderWarmup {
     }
 
     public void elected(long nowNanos) {
-        formerNanos = nanos();
         pauseNanos = 0;
         electedNanos = nowNanos;
         onsetNanos = nowNanos;
@@ -53,11 +48,8 @@ public final class LeaderWarmup {
     }
 
     private boolean isWarmingUp() {
-        return isMeasuring && beganWithin(isRead ? READ_ONSET_TOLERANCES : ONSET_TOLERANCES);
-    }
-
-    private boolean beganWithin(int tolerances) {
-        return onsetNanos - electedNanos <= tolerances * toleranceNanos;
+        return isMeasuring
+                && onsetNanos - electedNanos <= (isRead ? READ_ONSET_TOLERANCES : ONSET_TOLERANCES) * toleranceNanos;
     }
 
     /** How long the warm-up of this member's latest leadership has taken so far; 0 if it had none. From any thread. */
@@ -67,16 +59,14 @@ public final class LeaderWarmup {
     }
 
     /**
-     * Whether this leader should finish its warm-up, and not hand over to a candidate. It gets twice as long as the earlier one took. A third member's
-     * warm-up counts only for an early read: all members apply the same commands, so the candidate has shown that it does not hang in those.
+     * Whether this leader should finish its warm-up, and not hand over to a candidate. It gets twice as long as the candidate took. No other pause is
+     * evidence: one that has not ended may be a hang, and an earlier one of this member may be its own fault.
      *
-     * @param ofCandidateNanos the warm-up of the candidate
-     * @param ofAnyNanos the longest warm-up of any follower
+     * @param ofCandidateNanos the warm-up of a member that keeps up, so it has ended
      */
-    public boolean shouldFinish(long ofCandidateNanos, long ofAnyNanos) {
-        long earlierNanos =
-                Math.max(formerNanos, isRead && beganWithin(ONSET_TOLERANCES) ? ofAnyNanos : ofCandidateNanos);
-        long maxNanos = (ofCandidateNanos > 0 ? MAX_TRIED_TOLERANCES : MAX_UNTRIED_TOLERANCES) * toleranceNanos;
-        return isWarmingUp() && pauseNanos > 0 && sinceOnsetNanos < Math.min(2 * earlierNanos, maxNanos);
+    public boolean shouldFinish(long ofCandidateNanos) {
+        return isWarmingUp()
+                && pauseNanos > 0
+                && sinceOnsetNanos < Math.min(2 * ofCandidateNanos, MAX_TOLERANCES * toleranceNanos);
     }
 }

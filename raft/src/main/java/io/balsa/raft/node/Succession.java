@@ -46,22 +46,20 @@ final class Succession {
      * The voter to which a sick leader should hand over now, if any.
      *
      * <p>Some slowness follows the leadership, as that of expensive reads does, and must not send it round in circles. So a leader finishes a warm-up
-     * that an earlier leader had too. A member that has resigned takes over only from a leader that is stuck or corrupt.
+     * that its successor has had too. A member that has resigned takes over only from a leader that is stuck or corrupt.
      * A mute follower may be as slow as the leader, and gets a single try.
      */
     static Optional<NodeId> successorOfSick(Vitals own, boolean hasResigned, Collection<Follower> followers) {
         boolean lacksCheckpoints = own.hasCheckpointProblem();
         boolean isUnfit = own.isOutvoted() || own.blocksCommands();
         boolean mustGo = own.isOutvoted() || lacksCheckpoints || own.isStuck();
-        long longestWarmup =
-                followers.stream().mapToLong(Follower::warmupNanos).max().orElse(0);
         return voters(followers).stream()
                 .filter(Follower::keepsUp)
                 .filter(follower -> isUnfit
                         || (lacksCheckpoints
                                 && follower.report.orElseThrow().problem().isEmpty())
                         || (own.isOutrunBy(follower.report.orElseThrow())
-                                && !own.warmup.shouldFinish(follower.warmupNanos(), longestWarmup)))
+                                && !own.warmup.shouldFinish(follower.warmupNanos())))
                 .filter(follower -> mustGo || !follower.report.orElseThrow().hasResigned())
                 .max(BY_FITNESS)
                 .or(() -> (isUnfit || mustGo) && !hasResigned ? bestMute(followers) : Optional.empty())

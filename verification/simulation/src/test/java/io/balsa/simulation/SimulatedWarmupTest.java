@@ -48,20 +48,20 @@ class SimulatedWarmupTest {
 
     @ParameterizedTest
     @CsvSource({
-        "3, READ, 10, 5000, 2",
-        "3, READ, 10, 15000, 2",
-        "5, READ, 10, 15000, 2",
-        "3, READ, 10, 50000, 2",
-        "3, READ, 5000, 15000, 2",
-        "3, READ, 20000, 15000, 3",
-        "3, APPLY, 10, 15000, 3",
-        "3, APPLY, 5000, 15000, 3",
-        "3, APPLY, 10, 90000, 3"
+        "3, READ, 10, 5000",
+        "3, READ, 10, 15000",
+        "5, READ, 10, 15000",
+        "3, READ, 10, 50000",
+        "3, READ, 5000, 15000",
+        "3, READ, 20000, 15000",
+        "3, APPLY, 10, 15000",
+        "3, APPLY, 5000, 15000",
+        "3, APPLY, 10, 90000"
     })
-    void thePauseEnds(int size, Part site, long delayMillis, long pauseMillis, int leaderships) {
+    void thePauseEnds(int size, Part site, long delayMillis, long pauseMillis) {
         begin(size, site, delayMillis, pauseMillis);
-        requireServiceFrom(leaderships * (delayMillis + 4_000) + pauseMillis);
-        assertThat(leaders).hasSize(leaderships);
+        requireServiceFrom(size * (delayMillis + 4_000) + pauseMillis);
+        assertThat(leaders).hasSize(size);
     }
 
     @Test
@@ -69,7 +69,7 @@ class SimulatedWarmupTest {
         begin(3, Part.READ, 10, 15_000);
         group.at(40_000, () -> transferTo(leaders.get(0)));
         requireServiceFrom(57_000);
-        assertThat(leaders).hasSize(3);
+        assertThat(leaders).hasSize(4);
     }
 
     @ParameterizedTest
@@ -82,14 +82,24 @@ class SimulatedWarmupTest {
     }
 
     @Test
-    void aWarmupThatHangsGetsTwiceTheTimeOfTheLastOne() {
-        begin(3, Part.READ, 10, 5_000, 1_000_000, 0);
-        requireServiceFrom(16_000);
+    void aWarmupThatHangsGetsTwiceTheTimeOfThoseThatHaveEnded() {
+        begin(3, Part.READ, 10, 5_000, 5_000, 1_000_000, 0);
+        requireServiceFrom(20_000);
     }
 
-    @Test
-    void twoLeadersInARowThatHangInACommandAreBothReplaced() {
-        begin(3, Part.APPLY, 10, 1_000_000, 1_000_000, 0);
+    @ParameterizedTest
+    @EnumSource(names = {"READ", "APPLY"})
+    void twoLeadersInARowThatHangAreBothReplaced(Part site) {
+        begin(3, site, 10, 1_000_000, 1_000_000, 0);
         requireServiceFrom(10_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"READ", "APPLY"})
+    void aMemberThatAloneHangsAfterEachElectionIsReplacedEachTime(Part site) {
+        begin(3, site, 10, 30_000, 0, 1_000_000, 0);
+        group.at(40_000, () -> transferTo(leaders.get(0)));
+        requireServiceFrom(50_000);
+        assertThat(leaders).hasSize(4);
     }
 }

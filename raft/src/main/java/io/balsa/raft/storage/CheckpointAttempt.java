@@ -5,6 +5,7 @@ import io.balsa.raft.port.DiskState;
 import java.io.Flushable;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -21,6 +22,7 @@ final class CheckpointAttempt {
     private final byte[] sessions;
     private final CheckpointProblems problems;
     private Optional<DiskState.View> view = Optional.empty();
+    private long maxBytes;
     private long claimedBytes;
     private long copiedBytes;
     private Exception failure;
@@ -38,11 +40,9 @@ final class CheckpointAttempt {
     /** Fixes the content, while no command is applied. It fails at once only if the store or an earlier attempt has shown that it can't fit. */
     void begin() {
         try {
-            long bytes = Math.max(
-                    0,
-                    store.checkpointBytes()
-                            .orElseGet(() ->
-                                    Math.min(problems.insufficientBytes(), StoreDirectory.sizeOf(directory.store()))));
+            OptionalLong stated = store.checkpointBytes();
+            maxBytes = Math.max(0, stated.orElseGet(() -> StoreDirectory.sizeOf(directory.store())));
+            long bytes = stated.isPresent() ? maxBytes : Math.min(problems.insufficientBytes(), maxBytes);
             space.claim(bytes);
             claimedBytes = bytes;
             view = store.checkpointView();
@@ -82,7 +82,7 @@ final class CheckpointAttempt {
 
     private void copy(DiskState.View source) throws Exception {
         RunningCopy.awaitSpace();
-        RunningCopy running = RunningCopy.begin(space, files);
+        RunningCopy running = RunningCopy.begin(space, files, maxBytes);
         try {
             source.checkpoint(files);
             releaseSpace();

@@ -397,13 +397,15 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         if (syncFailure != null) {
             throw syncFailure;
         }
-        RunningCopy.awaitSpace();
+        Runnable finish = RunningCopy.beginSync();
         try {
             store.sync();
         } catch (Exception failure) {
             // No StorageException, which the snapshot writer would take for a reason to try again.
             syncFailure = new IllegalStateException(describe("sync", failure), failure);
             throw syncFailure;
+        } finally {
+            finish.run();
         }
     }
 

@@ -7,7 +7,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,10 +19,11 @@ import java.util.stream.Collectors;
 /**
  * A checkpoint that a store is writing. Only the store knows whether it links or copies its files, and nothing can safely stop it. A write that meets a
  * full disk would halt its member. So once a copy takes the disk's reserve, the other writers of this process wait until it has failed and is deleted.
- * An apply that was already running is retried; see {@link #hasCaused}. Thread-safe.
+ * An apply that was already running is retried; see {@link #hasCaused}. A sync can't be retried; see {@link #beginSync}. Thread-safe.
  */
 final class RunningCopy {
     private static final List<RunningCopy> IN_PROCESS = new CopyOnWriteArrayList<>();
+    private static final Set<CountDownLatch> SYNCS = ConcurrentHashMap.newKeySet();
     private static final AtomicLong OVERFLOWS = new AtomicLong();
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -33,24 +36,55 @@ final class RunningCopy {
     private final Path files;
     private final long usableAtStart;
     private final long minUsableBytes;
+    private final boolean mayNotFit;
 
     // Guarded by this.
     private long seenBytes = -1;
     private long grownNanos;
 
-    private RunningCopy(DiskSpace space, Path files) {
+    private RunningCopy(DiskSpace space, Path files, long maxBytes) {
         this.files = files;
         this.space = space;
         this.usableAtStart = space.usableBytes().getAsLong();
         // A copy that leaves less than this is rejected anyway, so one that fits delays no writer.
         this.minUsableBytes = Math.min(space.reserveBytes(), usableAtStart / 2);
+        this.mayNotFit = maxBytes > usableAtStart - minUsableBytes;
     }
 
-    /** Notes a copy that the current thread begins. */
-    static RunningCopy begin(DiskSpace space, Path files) {
-        RunningCopy copy = new RunningCopy(space, files);
+    /** Notes a copy that the current thread begins, and that takes at most about so many bytes. */
+    static RunningCopy begin(DiskSpace space, Path files, long maxBytes) {
+        RunningCopy copy = new RunningCopy(space, files, maxBytes);
         IN_PROCESS.add(copy);
+        if (copy.mayNotFit) {
+            long deadlineNanos = System.nanoTime() + HUNG_NANOS;
+            List.copyOf(SYNCS).forEach(sync -> isPendingAfter(sync, deadlineNanos - System.nanoTime()));
+        }
         return copy;
+    }
+
+    /**
+     * Makes a store's sync take turns with the copies that may not fit, unless one of them hangs. Each registers before it checks for the other.
+     *
+     * @return to be run after the sync
+     */
+    static Runnable beginSync() {
+        awaitSpace();
+        while (true) {
+            CountDownLatch sync = new CountDownLatch(1);
+            Runnable finish = () -> {
+                SYNCS.remove(sync);
+                sync.countDown();
+            };
+            SYNCS.add(sync);
+            Optional<RunningCopy> large = IN_PROCESS.stream()
+                    .filter(copy -> copy.mayNotFit && copy.isGrowing())
+                    .findAny();
+            if (large.isEmpty() || Thread.currentThread().isInterrupted()) {
+                return finish;
+            }
+            finish.run();
+            isPendingAfter(large.get().finished, POLL_NANOS);
+        }
     }
 
     /** Call it before a write. It returns at once unless a copy is about to fill its disk. */
@@ -72,7 +106,7 @@ final class RunningCopy {
         awaitSpace();
         if (DiskSpace.isShortage(failure) && overflows() == overflowsBefore) {
             // A store may free the space of its copy before it reports the failure.
-            IN_PROCESS.forEach(copy -> copy.runsAfter(HUNG_NANOS));
+            IN_PROCESS.forEach(copy -> isPendingAfter(copy.finished, HUNG_NANOS));
         }
         return overflows() != overflowsBefore;
     }
@@ -85,11 +119,11 @@ final class RunningCopy {
     private void await() {
         boolean mustWait = !Thread.currentThread().equals(copier);
         while (mustWait) {
-            mustWait = isFillingDisk() && runsAfter(POLL_NANOS);
+            mustWait = hasTakenReserve() && isGrowing() && isPendingAfter(finished, POLL_NANOS);
         }
     }
 
-    private boolean runsAfter(long nanos) {
+    private static boolean isPendingAfter(CountDownLatch finished, long nanos) {
         try {
             return !finished.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -98,10 +132,7 @@ final class RunningCopy {
         }
     }
 
-    private synchronized boolean isFillingDisk() {
-        if (!hasTakenReserve()) {
-            return false;
-        }
+    private synchronized boolean isGrowing() {
         long bytes = StoreDirectory.sizeOf(files);
         if (bytes != seenBytes) {
             seenBytes = bytes;

@@ -385,6 +385,37 @@ class CheckpointStorageTest {
     }
 
     @Test
+    void aCopyThatMayNotFitTakesTurnsWithSyncs() throws Exception {
+        Member member = new Member("n1", 1);
+        Member neighbour = new Member("n2", 1);
+        member.fill(59_000);
+        FutureTask<Boolean> laterSync = new FutureTask<>(() -> {
+            neighbour.snapshot();
+            return true;
+        });
+        member.whileCopying = target -> assertWaits(laterSync);
+        FutureTask<Boolean> backup = new FutureTask<>(() -> !member.backUp().isCompletedExceptionally());
+
+        Runnable finishSync = RunningCopy.beginSync();
+        try {
+            assertWaits(backup);
+            assertThat(member.attempts).isZero();
+        } finally {
+            finishSync.run();
+        }
+
+        assertThat(backup.get()).isTrue();
+        assertThat(laterSync.get()).isTrue();
+    }
+
+    private static void assertWaits(FutureTask<?> task) {
+        Thread thread = new Thread(task);
+        thread.start();
+        Awaitility.await().until(() -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+        assertThat(task).isNotDone();
+    }
+
+    @Test
     void aDiskThatAnotherProgramHadFilledIsTriedAgain() throws IOException {
         Member member = new Member("n1", 1);
         member.fill(59_000);

@@ -1,5 +1,6 @@
 package io.balsa.raft.backup;
 
+import io.balsa.raft.catalog.GroupDefinition;
 import io.balsa.raft.catalog.ReplicaService;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.port.ClientRequest;
@@ -93,13 +94,13 @@ public final class BackupTransfer {
         }
     }
 
-    /** Empty from an earlier version, which rejects the request. */
+    /** Empty from an earlier version. That rejects the request, or passes it to the application as a query, which may respond with anything. */
     private static String catalogEntry(RaftService node) throws NotSentException {
         ClientResponse response = node.submit(
                         new ClientRequest.ForPart(ReplicaService.DEFINITION, new byte[0], false, ANSWER_MILLIS))
                 .join();
         if (response instanceof ClientResponse.Answer answer) {
-            return Base64.getEncoder().encodeToString(answer.answer());
+            return GroupDefinition.isIn(answer.answer()) ? Base64.getEncoder().encodeToString(answer.answer()) : "";
         } else if (response instanceof ClientResponse.Invalid) {
             return "";
         }

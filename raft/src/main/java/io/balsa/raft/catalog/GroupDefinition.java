@@ -37,6 +37,16 @@ public record GroupDefinition(Map<String, String> properties, Set<NodeId> hosts)
         return new GroupDefinition(group.givenProperties(), Restore.votingHosts(group));
     }
 
+    /** Whether these bytes are an encoded definition. */
+    public static boolean isIn(byte[] bytes) {
+        try {
+            CatalogEntry.decode(bytes);
+            return true;
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
+    }
+
     Configuration voters() {
         return hosts.isEmpty() ? Configuration.EMPTY : Configuration.of(List.copyOf(hosts));
     }

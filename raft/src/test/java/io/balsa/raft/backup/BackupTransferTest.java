@@ -79,6 +79,18 @@ class BackupTransferTest {
     }
 
     @Test
+    void theBackupFromAnEarlierVersionHasNoDefinition() throws IOException {
+        for (ClientResponse response : List.of(
+                new ClientResponse.Invalid("no such part"), new ClientResponse.Answer(7, new byte[] {1, 2}, false))) {
+            RaftService earlier = request -> request instanceof ClientRequest.ForPart
+                    ? CompletableFuture.completedFuture(response)
+                    : sending(snapshot.toByteArray()).submit(request);
+            BackupFile saved = BackupTransfer.save(earlier, "a", temporary.resolve("backup"), EncryptionKeys.NONE);
+            assertThat(saved.origin().catalogEntry()).isEmpty();
+        }
+    }
+
+    @Test
     void aWholeBackupIsForItsOwnerOnly() throws Exception {
         Path file = temporary.resolve("backup");
         BackupFile saved = BackupTransfer.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);

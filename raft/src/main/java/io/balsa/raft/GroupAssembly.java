@@ -96,6 +96,11 @@ final class GroupAssembly<M> {
         }
     }
 
+    /** Runs an action, which may block, once the application has executed a command. */
+    void whenServed(Runnable action) {
+        CompletableFuture<?> unused = machine.served.thenRunAsync(action, port.executor());
+    }
+
     /** Fails the calls in flight, and all later ones. */
     void failCalls(String reason) {
         calls.end(reason);

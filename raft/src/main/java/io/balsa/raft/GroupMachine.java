@@ -43,6 +43,9 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     private final LeaderListeners listeners;
     private final LocalReplica verified;
 
+    /** Completes when the application has executed a command of this generation. */
+    final CompletableFuture<Void> served = new CompletableFuture<>();
+
     /** Whether the state has the next snapshot already; see {@link Replica#isLoaded}. */
     private boolean isLoaded;
 
@@ -95,7 +98,19 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public List<byte[]> applyAll(List<LogEntry> entries) {
-        return verified.applyAll(entries, disk.orElseThrow()::applyAll);
+        List<byte[]> responses = verified.applyAll(entries, disk.orElseThrow()::applyAll);
+        for (int i = 0; i < responses.size() && !served.isDone(); i++) {
+            noteApplied(entries.get(i), responses.get(i));
+        }
+        return responses;
+    }
+
+    private void noteApplied(LogEntry entry, byte[] response) {
+        if (!served.isDone()
+                && entry.type() == EntryType.COMMAND
+                && SessionCommand.wasExecuted(entry.payload(), response)) {
+            served.complete(null);
+        }
     }
 
     @Override
@@ -148,7 +163,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             restoreState(input);
         } else {
             // Clients of a former generation may be ahead of their sessions, and must open new ones.
-            FormerLog.restore(input, this::restoreState, this::apply, sessions::clear);
+            FormerLog.restore(input, this::restoreState, this::applyInMemory, sessions::clear);
         }
     }
 
@@ -170,9 +185,12 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public byte[] apply(LogEntry entry) {
-        if (disk.isPresent()) {
-            return machine.apply(entry);
-        }
+        byte[] response = disk.isPresent() ? machine.apply(entry) : applyInMemory(entry);
+        noteApplied(entry, response);
+        return response;
+    }
+
+    private byte[] applyInMemory(LogEntry entry) {
         GroupSessions.Step step = sessions.take(entry);
         byte[] response = sessions.respond(step, execute(step.entry(), SessionCommand.isIn(entry.payload())));
         verified.applied(entry);

@@ -539,6 +539,9 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                         Restore.isRebuilt(entry.incarnation())),
                 () -> end(group, member));
         onStart.accept(started);
+        if (entry.incarnation().keepsReplaced()) {
+            driver.replaced.ifPresent(kept -> assembly.whenServed(() -> kept.markServed(group)));
+        }
         failures.remove(group);
         member.start.complete(Optional.of(
                 new Started(started, node, assembly, replica.state().get().getClass())));

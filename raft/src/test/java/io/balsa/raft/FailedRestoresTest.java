@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.testrules.TestTimeouts;
@@ -455,6 +457,26 @@ class FailedRestoresTest {
                 .isEqualTo("tea");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    @Tag("full")
+    void theLastDataThatServedOutlastsRestoresThatExecuteNoCommand(Kind kind) {
+        RaftGroups n1 = start(ONE, kind, kind);
+        restore("n1", "a.backup").join();
+        add("n1", "a", "rice");
+        await().until(() -> Files.exists(data.resolve("n1/group-a/served")));
+        // The commands that a recovery replays don't count.
+        n1.recover("a").join();
+        for (int i = 0; i < 4; i++) {
+            assertThat(data.resolve("n1/group-a/served")).doesNotExist();
+            replica("n1", "a").awaitReady(timeout);
+            replica("n1", "a").snapshotNow().join();
+            restore("n1", "b.backup").join();
+        }
+        restore("n1", "n1/replaced/group-a/oldest").join();
+        assertAllServe("tea rice");
+    }
+
     /** Takes the resource as it is constructed, and releases it if it is closed. */
     private StateMachine exclusiveMachine(Semaphore resource, StateMachine machine) {
         assertThat(resource.tryAcquire()).as("the resource is free").isTrue();
@@ -540,6 +562,20 @@ class FailedRestoresTest {
 
         open("n4").join("a").join();
         await().until(() -> n1.hosts().warnings().isEmpty());
+    }
+
+    @Test
+    @Tag("full")
+    void aVoterThatIsRemovedOnPurposeCausesNoWarning() {
+        RaftGroups n1 = start(THREE, Kind.MEMORY, Kind.MEMORY);
+        restore("n1", "a.backup").join();
+        assertAllServe("tea");
+        replica("n1", "a")
+                .changeMembers(new MembershipChange.Remove(NodeId.of("n3")))
+                .join();
+        await().until(() -> Files.notExists(data.resolve("n3/group-a")));
+        assertThat(hosts.get("n3").hosts().warnings()).isEmpty();
+        assertThat(n1.hosts().warnings()).isEmpty();
     }
 
     /** The disk is full before the backup is unpacked, before the trial, or only after it. */

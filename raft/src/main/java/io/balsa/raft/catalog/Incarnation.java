@@ -95,7 +95,7 @@ public record Incarnation(
     }
 
     /** Whether a restore is replacing this group, or has made it. Hosts keep the replaced data for that long. */
-    boolean keepsReplaced() {
+    public boolean keepsReplaced() {
         return phase == Phase.REPLACING || (isLive() && properties.containsKey(Restore.PROPERTY));
     }
 

@@ -155,6 +155,8 @@ public record Restore(Incarnation wanted, Configuration former) {
         if (!coming.isEmpty()) {
             return Optional.of(new Shortfall(
                     lack + coming + " have not caught up. If they can't open its data, " + WAY_BACK, false));
+        } else if (hasShrunkOnPurpose(known, catalog.roster())) {
+            return Optional.empty();
         }
         return Optional.of(new Shortfall(
                 lack + "start or add other hosts, and call join(group) there"
@@ -162,6 +164,17 @@ public record Restore(Incarnation wanted, Configuration former) {
                                 ? ""
                                 : ". A restore or recover(group) stops counting the removed ones"),
                 true));
+    }
+
+    /** Whether all voters were added, and an operator has removed some. A leader removes only the members of hosts that leave. */
+    private static boolean hasShrunkOnPurpose(Incarnation restored, Roster roster) {
+        List<NodeId> removed =
+                restored.members().removed().stream().map(Incarnation::hostOf).toList();
+        return neverAdded(restored) <= 0
+                && removed.stream().allMatch(roster::hasNeverLeft)
+                && formerHosts(restored).stream()
+                        .filter(roster.hosts()::containsKey)
+                        .allMatch(host -> restored.hosts().contains(host) || removed.contains(host));
     }
 
     /** Whether this replica is the one that starts from the restored data. */

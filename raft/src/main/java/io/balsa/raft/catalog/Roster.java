@@ -87,6 +87,11 @@ public record Roster(String origin, long epoch, Map<NodeId, Host> hosts, Set<Set
         return members;
     }
 
+    /** Whether a host was never drained, removed or given a new disk. Joining takes up to two versions; a later one may be a return. */
+    boolean hasNeverLeft(NodeId name) {
+        return takesReplicas(name) && host(name).generation() == 0 && host(name).version() <= 2;
+    }
+
     /** False only after an operator's order. A host of an earlier version may be in no roster. */
     boolean takesReplicas(NodeId name) {
         State state = host(name).state();

@@ -102,6 +102,12 @@ public record SessionCommand(boolean isOpen, long session, long sequence, long a
                 && (payload[Long.BYTES] == OPEN || payload[Long.BYTES] == COMMAND);
     }
 
+    /** Whether the application has executed the command in a payload, given the response to it, which is null if unknown. */
+    public static boolean wasExecuted(byte[] payload, byte[] response) {
+        return !isIn(payload)
+                || (payload[Long.BYTES] == COMMAND && response != null && Outcome.of(response) == Outcome.APPLIED);
+    }
+
     /** Whether two payloads are attempts of the same command of a session. Only their two distances may differ. */
     public static boolean areCopies(byte[] one, byte[] other) {
         int identityBytes = HEADER_BYTES - 2 * Character.BYTES;

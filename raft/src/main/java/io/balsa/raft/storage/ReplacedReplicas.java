@@ -29,6 +29,8 @@ import java.util.function.LongSupplier;
  *
  * <p>{@code replaced/group-NAME/latest} is the last one. {@code earlier} is the one before it, except that a replica which took no
  * command or snapshot after its own restore displaces no other. So retrying a restore whose replica never starts keeps the data from before.
+ * A command in the log may never have been applied, so {@code earlier} moves on to {@code oldest}, which only a replica that has served
+ * displaces.
  */
 public final class ReplacedReplicas {
     private static final Log LOG = Log.of(ReplacedReplicas.class);
@@ -38,6 +40,9 @@ public final class ReplacedReplicas {
 
     /** The empty file that marks a kept replica as {@link Content#USED}. */
     private static final String USED_MARKER = "used";
+
+    /** The empty file in a restored replica's own directory that shows that it has executed a command of the application. */
+    private static final String SERVED_MARKER = "served";
 
     private final Path host;
     private final SharedGroupLogs logs;
@@ -69,7 +74,7 @@ public final class ReplacedReplicas {
     }
 
     /**
-     * Opens {@code latest} or {@code earlier}, or a copy of it.
+     * Opens a replaced replica, such as {@code latest}, or a copy of it.
      *
      * @throws IllegalArgumentException if the directory is neither
      */
@@ -90,6 +95,19 @@ public final class ReplacedReplicas {
 
     public boolean has(String group) {
         return Files.exists(directoryOf(group));
+    }
+
+    /** Records that the running replica of a group has executed a command of the application. For any thread. */
+    public void markServed(String group) {
+        Path marker = GroupLayout.directoryOf(host, group).resolve(SERVED_MARKER);
+        try {
+            if (Files.notExists(marker)) {
+                PrivateFiles.create(marker);
+                DurableFiles.forceDirectory(marker.getParent());
+            }
+        } catch (IOException e) {
+            LOG.warn("can't create {}; back up group '{}' before you restore it again", marker, group, e);
+        }
     }
 
     /**
@@ -195,11 +213,20 @@ public final class ReplacedReplicas {
     private static void vacate(Path latest, Path kept) throws IOException {
         Path earlier = latest.resolveSibling("earlier");
         if (Files.exists(kept) && (Files.exists(latest.resolve(USED_MARKER)) || !Files.exists(earlier))) {
-            StoreDirectory.delete(earlier);
-            Files.move(latest, earlier, StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.forceDirectory(latest.getParent());
+            Path oldest = latest.resolveSibling("oldest");
+            boolean hasServed = Files.exists(earlier.resolve(kept.getFileName()).resolve(SERVED_MARKER));
+            if (hasServed || (Files.exists(earlier) && !Files.exists(oldest))) {
+                moveOver(earlier, oldest);
+            }
+            moveOver(latest, earlier);
         }
         StoreDirectory.delete(latest);
+    }
+
+    private static void moveOver(Path source, Path target) throws IOException {
+        StoreDirectory.delete(target);
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.forceDirectory(target.getParent());
     }
 
     private Content contentOf(Path replica, LogStorage log) {

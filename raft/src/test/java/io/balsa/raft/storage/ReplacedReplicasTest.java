@@ -76,6 +76,9 @@ class ReplacedReplicasTest {
             log.sync();
         }
         Files.writeString(path.resolve("number"), Integer.toString(++replicas));
+        if (kind.endsWith("served")) {
+            replaced.markServed("a");
+        }
         if (kind.startsWith("corrupt")) {
             Files.writeString(path.resolve("node.properties"), "corrupt");
         }
@@ -107,6 +110,19 @@ class ReplacedReplicasTest {
     void keepsTheLastReplicaAndTheLastUsedOneBeforeIt(String kinds, int earlier) throws IOException {
         replace(kinds);
         assertKeeps(earlier, replicas);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "used used used used used, 1",
+        "used corrupt lost-snapshot used idle, 1",
+        "used served idle idle, 1",
+        "used served used used used, 2",
+        "served served corrupt-served used used used, 3"
+    })
+    void onlyAReplicaThatHasServedDisplacesTheOldest(String kinds, String oldest) throws IOException {
+        replace(kinds);
+        assertThat(host.resolve("replaced/group-a/oldest/group-a/number")).hasContent(oldest);
     }
 
     @Test

@@ -35,6 +35,10 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.client.engine to
             io.balsa.statemachine;
+    exports io.balsa.raft.files to
+            io.balsa.discovery,
+            io.balsa.lock,
+            io.balsa.statemachine;
     exports io.balsa.raft.health to
             io.balsa.statemachine;
     exports io.balsa.raft.heap to

@@ -80,7 +80,7 @@ final class CapValues {
 
     boolean flag(CapKey key, boolean otherwise) {
         return text(key)
-                .map(text -> switch (text) {
+                .map(text -> switch (text.toLowerCase(Locale.ROOT)) {
                     case "true" -> true;
                     case "false" -> false;
                     default -> throw wrong(key, "'" + text + "' is neither true nor false");

@@ -6,13 +6,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.discovery.backend.InstanceJson;
 import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.ServiceInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -216,7 +216,7 @@ final class SavedLists {
             json.writeEndArray();
             json.writeEndObject();
         }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PlatformFiles.rename(next, file);
     }
 
     private static void write(ServiceSelection selection, Saved saved, JsonGenerator json) throws IOException {

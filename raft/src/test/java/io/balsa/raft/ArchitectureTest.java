@@ -44,6 +44,7 @@ class ArchitectureTest {
     private static final String CLIENT = ROOT + ".client";
     private static final String ADAPTER = ROOT + ".adapter";
     private static final String STORAGE = ROOT + ".storage";
+    private static final String FILES = ROOT + ".files";
     private static final String NETWORK = ROOT + ".network";
     private static final String MEMORY = ROOT + ".memory";
     private static final String ASSEMBLY = ROOT + ".assembly";
@@ -142,7 +143,11 @@ class ArchitectureTest {
             noClasses().that(not(resideInAPackage(ADAPTER))).should().dependOnClassesThat(OPENS_FOR_APPLICATIONS);
 
     @ArchTest
-    static final ArchRule STORAGE_KNOWS_NO_NETWORK = ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, STORAGE);
+    static final ArchRule STORAGE_KNOWS_NO_NETWORK =
+            ours(STORAGE, CORE, PORT, HOSTED, SESSIONS, ADAPTER, FILES, STORAGE);
+
+    @ArchTest
+    static final ArchRule FILES_KNOW_ONLY_PORT = ours(FILES, PORT, FILES);
 
     @ArchTest
     static final ArchRule NETWORK_KNOWS_NO_NODE =

@@ -19,7 +19,7 @@ class RaftGroupsClientTest extends GroupFixture {
 
     @Test
     @Tag("slow")
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
     void findsEachGroupOverOneConnectionPerHost() throws Exception {
         List<RaftGroups> hosts = members.addresses.keySet().stream()
                 .map(id -> members.addTo(RaftGroups.builder(id))

@@ -66,7 +66,7 @@ class RaftGroupsTest {
 
     @Test
     @Tag("slow")
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
     void moreGroupsNeedNoMoreOpenFilesAndEachCommandReachesItsOwnGroup() throws Exception {
         IDS.forEach(this::open);
         int count = 24;

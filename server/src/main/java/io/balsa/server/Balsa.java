@@ -115,7 +115,12 @@ public final class Balsa {
             printError(err, notText.getMessage());
             return notText.exitCode().code();
         }
-        return run(out, err, typed);
+        try {
+            return run(out, err, typed);
+        } catch (LinkageError e) {
+            printError(err, RuntimeModules.explain(e).orElseThrow(() -> e));
+            return ExitCode.FAILURE.code();
+        }
     }
 
     private static int notWritten(StandardOutput standardOutput, PrintWriter err) {

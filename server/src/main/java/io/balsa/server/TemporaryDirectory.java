@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.raft.files.PlatformFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +53,7 @@ public final class TemporaryDirectory implements Closeable {
                     FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             try {
                 // An empty file is not locked yet, or can't be on this file system.
-                if (lock.tryLock() != null) {
+                if (PlatformFiles.tryLock(lock, false)) {
                     lock.write(ByteBuffer.allocate(1));
                 }
             } catch (IOException withoutLocks) {
@@ -81,7 +82,7 @@ public final class TemporaryDirectory implements Closeable {
                     && Files.getOwner(other).equals(Files.getOwner(own))) {
                 try (FileChannel lock =
                         FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-                    if (lock.size() > 0 && lock.tryLock() != null) {
+                    if (lock.size() > 0 && PlatformFiles.tryLock(lock, false)) {
                         deleteContent(other);
                     } else {
                         return;

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code certificates create}, and commands that use its files. */
@@ -74,6 +76,7 @@ class CertificatesCommandTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void onlyTheOwnerMayReadTheKeys() throws IOException {
         create("n1=n1.example,10.0.0.7", "n2=n2.example").succeeded();
         try (Stream<Path> files = Files.list(temporary.resolve("certificates"))) {

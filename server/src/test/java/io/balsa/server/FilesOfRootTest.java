@@ -15,10 +15,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Root runs commands for a service whose user has the directories. */
 @Tag("case-109")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "it needs root on Linux")
 class FilesOfRootTest {
     private static final int SERVICE = 4_242;
 

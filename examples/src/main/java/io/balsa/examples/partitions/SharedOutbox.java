@@ -74,12 +74,16 @@ public final class SharedOutbox {
         out.println("r1 is killed");
         relays.remove("r1").destroyForcibly();
         awaitOwners("r2", "r3", "r4");
-        out.println("r2 is paused");
-        signal("STOP", relays.get("r2"));
-        awaitOwners("r3", "r4");
-        out.println("r2 resumes");
-        signal("CONT", relays.get("r2"));
-        awaitOwners("r2", "r3", "r4");
+        if (System.getProperty("os.name").startsWith("Windows")) {
+            out.println("no relay is paused, since Windows has no signal for that");
+        } else {
+            out.println("r2 is paused");
+            signal("STOP", relays.get("r2"));
+            awaitOwners("r3", "r4");
+            out.println("r2 resumes");
+            signal("CONT", relays.get("r2"));
+            awaitOwners("r2", "r3", "r4");
+        }
 
         for (int polls = 0; polls < MAX_POLLS && number(MISSING) > 0; polls++) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

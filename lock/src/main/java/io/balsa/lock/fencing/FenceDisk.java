@@ -1,14 +1,13 @@
 package io.balsa.lock.fencing;
 
+import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -28,33 +27,29 @@ interface FenceDisk {
         Files.deleteIfExists(file);
         FileAttribute<?>[] onlyForOwner = {};
         Set<PosixFilePermission> permissions = null;
-        if (Files.exists(like) && Files.getFileAttributeView(like, PosixFileAttributeView.class) != null) {
-            permissions = Files.getPosixFilePermissions(like);
-            onlyForOwner = new FileAttribute<?>[] {
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-            };
+        if (Files.exists(like)) {
+            permissions = PlatformFiles.permissionsOf(like);
+            onlyForOwner = PlatformFiles.withPermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (FileChannel channel = FileChannel.open(file, options, onlyForOwner)) {
             if (permissions != null) {
                 // Set after the creation, which applies the process's umask.
-                Files.setPosixFilePermissions(file, permissions);
+                PlatformFiles.setPermissions(file, permissions);
             }
             writeFully(channel, content, 0);
-            channel.force(true);
+            PlatformFiles.forceFile(channel, true);
         }
     }
 
     /** Renames a file, and replaces the target if it exists. Durable after {@link #forceDirectory}. */
     default void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PlatformFiles.rename(from, to);
     }
 
     /** Makes the names in a directory durable. */
     default void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        PlatformFiles.forceDirectory(directory);
     }
 
     /** Appends to a file durably. If that fails, truncates the file to its old length, if possible. */
@@ -63,7 +58,7 @@ interface FenceDisk {
             long end = channel.size();
             try {
                 writeFully(channel, bytes, end);
-                channel.force(true);
+                PlatformFiles.forceFile(channel, true);
             } catch (IOException e) {
                 cut(channel, end, e);
                 throw e;
@@ -74,7 +69,7 @@ interface FenceDisk {
     /** Writes the content of a small open file durably. */
     default void fill(FileChannel channel, byte[] content) throws IOException {
         writeFully(channel, content, 0);
-        channel.force(true);
+        PlatformFiles.forceFile(channel, true);
     }
 
     private static void writeFully(FileChannel channel, byte[] content, long position) throws IOException {

@@ -1,9 +1,9 @@
 package io.balsa.lock.fencing;
 
+import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -113,10 +113,9 @@ final class FenceLock implements AutoCloseable {
         try {
             while (true) {
                 try {
-                    FileLock lock = gate.channel.tryLock();
+                    acquired = PlatformFiles.tryLock(gate.channel, false);
                     mayClose = true;
-                    if (lock != null) {
-                        acquired = true;
+                    if (acquired) {
                         return;
                     }
                 } catch (OverlappingFileLockException e) {

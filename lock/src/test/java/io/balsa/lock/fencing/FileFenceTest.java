@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,6 +152,7 @@ class FileFenceTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void permissionsStay() throws IOException {
         Files.writeString(file, "secret");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw----"));
@@ -159,6 +162,7 @@ class FileFenceTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege on Windows")
     void linksLeadToTheSameFence() throws IOException {
         fence.write(9, bytes("by the newest"));
         Path link = Files.createSymbolicLink(directory.resolve("link.json"), file);
@@ -172,6 +176,7 @@ class FileFenceTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege on Windows")
     void whatCannotBeFencedIsRefused() throws IOException {
         assertThatThrownBy(() -> FileFence.of(directory)).hasMessageContaining("only a file can be fenced");
         assertThatThrownBy(() -> FileFence.of(directory.resolve("missing/state.json")))

@@ -3,6 +3,7 @@ package io.balsa.raft.backup;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.EncryptionKeys;
@@ -56,6 +57,7 @@ public final class HostBackups implements AutoCloseable {
 
     /** The leader is asked last, since a snapshot may pause its state. */
     private BackupFile save(String group, List<String> addresses, Path file) throws IOException {
+        PortableNames.requireUsable(file);
         if (Files.exists(file) && !BackupFile.isBackup(file)) {
             throw new IOException(file + " exists and is not a backup");
         }

@@ -23,6 +23,9 @@ public final class ClientCapacity {
     /** In shares for responses: a quarter of the heap, and at most half of the direct memory. */
     private static final int BURST_SHARES = 4;
 
+    /** A lower limit of open files gets a warning. */
+    private static final int USUAL_DESCRIPTORS = 1_024;
+
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final Log LOG = Log.of(ClientCapacity.class);
 
@@ -76,14 +79,14 @@ public final class ClientCapacity {
      */
     public int maxConnections(OptionalInt configured) {
         long descriptors = ProcessLimits.descriptors();
-        int max =
-                Math.min(configured.orElse(connectionsByMemory()), ProcessLimits.connectionsByDescriptors(descriptors));
-        if (max < configured.orElse(0)) {
+        int wanted = configured.orElse(connectionsByMemory());
+        int max = Math.min(wanted, ProcessLimits.connectionsByDescriptors(descriptors));
+        if (max < wanted && (configured.isPresent() || descriptors < USUAL_DESCRIPTORS)) {
             LOG.warn(
                     "this node accepts {} client connections instead of {}, since its process may open only {} files; raise that limit"
                             + " (ulimit -n, or LimitNOFILE for systemd)",
                     max,
-                    configured.orElse(0),
+                    wanted,
                     descriptors);
         }
         if (max > connectionsByMemory()) {

@@ -103,7 +103,11 @@ public final class NettyServiceServer implements AutoCloseable {
         this.leaders = new LeaderConnections(self, limits, capacity, tls, threads);
         gate.forwardBy(leaders);
         try {
-            this.listener = Listener.open(threads, bind, MAX_HANDSHAKES, this::initialize);
+            this.listener = Listener.open(
+                    threads,
+                    bind,
+                    ProcessLimits.handshakesByDescriptors(ProcessLimits.descriptors()),
+                    this::initialize);
             listener.accept();
         } catch (RuntimeException e) {
             if (ownsThreads) {

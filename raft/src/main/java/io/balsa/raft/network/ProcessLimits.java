@@ -13,7 +13,7 @@ public final class ProcessLimits {
     /** For the log, snapshots, jars, other members and the HTTP port; on a small limit, half of it. */
     public static final int RESERVED_DESCRIPTORS = 4_096;
 
-    /** Where there is no {@code /proc}: the limit to which the JVM raises itself on macOS. */
+    /** Where the limit is unknown: that to which the JVM raises itself on macOS. */
     private static final long ASSUMED_DESCRIPTORS = 10_240;
 
     private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +([0-9]{1,18}) ");
@@ -35,8 +35,29 @@ public final class ProcessLimits {
                     OPEN_FILES.matcher(Files.readString(Path.of("/proc/self/limits"), StandardCharsets.US_ASCII));
             return line.find() ? Long.parseLong(line.group(1)) : ASSUMED_DESCRIPTORS;
         } catch (IOException notLinux) {
+            return descriptorsByManagement();
+        }
+    }
+
+    /** By reflection, so that its module stays optional. */
+    private static long descriptorsByManagement() {
+        try {
+            Object system = Class.forName("java.lang.management.ManagementFactory")
+                    .getMethod("getOperatingSystemMXBean")
+                    .invoke(null);
+            Class<?> unix = Class.forName("com.sun.management.UnixOperatingSystemMXBean");
+            long max = unix.isInstance(system)
+                    ? (long) unix.getMethod("getMaxFileDescriptorCount").invoke(system)
+                    : 0;
+            return max > 0 ? max : ASSUMED_DESCRIPTORS;
+        } catch (ReflectiveOperationException withoutModule) {
             return ASSUMED_DESCRIPTORS;
         }
+    }
+
+    /** How many clients may be in their handshake at once. Further ones wait in the backlog of the port. */
+    static int handshakesByDescriptors(long descriptors) {
+        return (int) Math.min(NettyServiceServer.MAX_HANDSHAKES, descriptors / 4);
     }
 
     /** How many clients may connect to a process with this limit of open files, so that its storage never runs out of them. */
@@ -44,8 +65,8 @@ public final class ProcessLimits {
         // Clients in their handshake, operators and members come on top of the limit for clients.
         long clients = descriptors
                 - Math.min(RESERVED_DESCRIPTORS, descriptors / 2)
-                - NettyServiceServer.MAX_HANDSHAKES
-                - ClientPurpose.OPERATOR.reserve();
+                - handshakesByDescriptors(descriptors)
+                - Math.min(ClientPurpose.OPERATOR.reserve(), descriptors / 16);
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, clients));
     }
 }

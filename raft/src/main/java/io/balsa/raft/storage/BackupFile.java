@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.SnapshotDamagedException;
@@ -11,9 +12,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
@@ -190,7 +189,7 @@ public final class BackupFile {
 
     /** Renames this backup atomically and durably, and replaces a file of that name. Both must be on one file system. */
     public BackupFile moveTo(Path target) throws IOException {
-        Files.move(file, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PlatformFiles.rename(file, target);
         DurableFiles.forceDirectory(target.toAbsolutePath().getParent());
         return new BackupFile(target, keys, origin, snapshot);
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,6 +80,6 @@ public final class BootstrapPromises {
     }
 
     static Path fileIn(Path directory, String group) {
-        return directory.resolve("bootstrap-" + group + ".hosts");
+        return PortableNames.resolve(directory, "bootstrap-", group, ".hosts");
     }
 }

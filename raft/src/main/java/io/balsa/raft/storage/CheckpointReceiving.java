@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.SnapshotStorage;
 import java.io.ByteArrayOutputStream;
@@ -109,6 +110,7 @@ final class CheckpointReceiving implements SnapshotStorage.Receiving {
     /** Verifies, syncs and closes a file. Returns false, and leaves it open, if it needs more bytes. */
     private boolean finish(CheckpointManifest.Item listed, Path path) throws IOException {
         if (file == null) {
+            PortableNames.requireUsable(path);
             file = PrivateFiles.open(
                     path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             itemBytes = file.size();

@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Invariant;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -175,7 +176,7 @@ final class ChronicleSegmentWriter implements SegmentWriter {
             position = 0;
             allocatedTo = 0;
             allocate(1);
-            channel.force(true);
+            PlatformFiles.forceFile(channel, true);
             syncer.forceDirectory(directory);
         } catch (IOException e) {
             throw DurableFiles.writeFailure("begin segment", file, e);

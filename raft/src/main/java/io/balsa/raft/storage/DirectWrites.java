@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -26,23 +26,9 @@ final class DirectWrites {
 
     private static final Log LOG = Log.of(DirectWrites.class);
     private static final String PROBE = "direct-writes.tmp";
-    private static final Optional<OpenOption> OPTION = option();
+    private static final Optional<OpenOption> OPTION = PlatformFiles.directOption();
 
     private DirectWrites() {}
-
-    /** Found by name, because it is in a module that a JDK may lack. */
-    private static Optional<OpenOption> option() {
-        try {
-            Object[] options =
-                    Class.forName("com.sun.nio.file.ExtendedOpenOption").getEnumConstants();
-            return Arrays.stream(options)
-                    .map(OpenOption.class::cast)
-                    .filter(option -> option.toString().equals("DIRECT"))
-                    .findFirst();
-        } catch (ClassNotFoundException e) {
-            return Optional.empty();
-        }
-    }
 
     /**
      * Tests whether a directory supports direct writes, by writing a file. If the test fails for another reason, such as a
@@ -52,7 +38,7 @@ final class DirectWrites {
      */
     static Optional<OpenOption> optionFor(Path directory) {
         Optional<OpenOption> usable = OPTION.filter(option -> worksWith(option, directory));
-        if (usable.isEmpty()) {
+        if (usable.isEmpty() && !PlatformFiles.IS_WINDOWS) {
             LOG.info(
                     "The log in {} is written through the kernel's cache, because its file system has no direct writes",
                     directory);

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -74,6 +75,14 @@ final class DirectoryFailures {
     }
 
     private static DataDirectoryException forbidden(Path directory, Path file, Exception cause) {
+        if (PlatformFiles.IS_WINDOWS) {
+            return new DataDirectoryException(
+                    Reason.NOT_WRITABLE,
+                    "data directory " + directory + " can't be used: access to " + file + " is denied; give user '"
+                            + FileOwners.user()
+                            + "' full control of the directory, and close programs that have its files open",
+                    cause);
+        }
         Optional<Path> closed = firstClosedAbove(directory);
         if (closed.isPresent()) {
             return new DataDirectoryException(

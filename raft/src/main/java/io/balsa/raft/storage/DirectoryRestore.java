@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.core.HardState;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -117,7 +118,7 @@ final class DirectoryRestore {
             while (copied < source.size()) {
                 copied += source.transferTo(copied, source.size() - copied, copy);
             }
-            copy.force(true);
+            PlatformFiles.forceFile(copy, true);
         }
     }
 }

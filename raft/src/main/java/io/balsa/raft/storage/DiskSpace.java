@@ -32,6 +32,7 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
         String text = failure + " " + failure.getCause();
         return text.contains(NO_SPACE)
                 || text.contains("No space left")
+                || text.contains("not enough space on the disk")
                 || text.contains("disk is full")
                 || text.contains("SQLITE_FULL");
     }

@@ -1,13 +1,14 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Locale;
@@ -18,14 +19,9 @@ final class DurableFiles {
 
     private DurableFiles() {}
 
-    /**
-     * Makes creations, renames and deletions in a directory durable. Without this, a power cut can remove a file whose
-     * content was synced.
-     */
+    /** See {@link PlatformFiles#forceDirectory}. */
     static void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        PlatformFiles.forceDirectory(directory);
     }
 
     /**
@@ -52,7 +48,7 @@ final class DurableFiles {
     }
 
     /** Closes a file after a failure, which gets a further failure as a suppressed one. */
-    static void closeAfter(Exception failure, FileChannel channel) {
+    static void closeAfter(Exception failure, Closeable channel) {
         try {
             if (channel != null) {
                 channel.close();
@@ -70,7 +66,7 @@ final class DurableFiles {
             writeFully(channel, ByteBuffer.wrap(content), 0);
             syncer.force(channel, temporary);
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PlatformFiles.rename(temporary, file);
         syncer.forceDirectory(file.toAbsolutePath().getParent());
     }
 
@@ -96,7 +92,9 @@ final class DurableFiles {
 
     static boolean isDiskFull(Path file, Throwable cause) {
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-        if (message.contains("no space left") || message.contains("quota exceeded")) {
+        if (message.contains("no space left")
+                || message.contains("not enough space on the disk")
+                || message.contains("quota exceeded")) {
             return true;
         }
         // If no disk block is free for a mapped page, the JVM throws an InternalError without a reason. So check the

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
 import java.io.EOFException;
@@ -113,12 +114,8 @@ final class DurableMark implements AutoCloseable {
      */
     static DurableMark open(Path file, Syncer syncer) {
         checkExists(file);
-        // The old file stays locked until the new one is locked. So another process finds one of them in use.
-        try (FileClaim old = FileClaim.exclusive(file)) {
-            Mark mark = replace(file, read(file, old.channel()), syncer);
-            FileClaim claim = FileClaim.exclusive(file);
-            old.noteReplaced();
-            return new DurableMark(file, claim, syncer, mark);
+        try {
+            return PlatformFiles.IS_WINDOWS ? openInPlace(file, syncer) : openReplaced(file, syncer);
         } catch (FileClaim.HeldException e) {
             throw new DataDirectoryException(
                     Reason.IN_USE,
@@ -129,6 +126,32 @@ final class DurableMark implements AutoCloseable {
                     e);
         } catch (IOException e) {
             throw DurableFiles.writeFailure("write to", file, e);
+        }
+    }
+
+    private static DurableMark openReplaced(Path file, Syncer syncer) throws IOException {
+        // The old file stays locked until the new one is locked. So another process finds one of them in use.
+        try (FileClaim old = FileClaim.exclusive(file)) {
+            Mark mark = replace(file, read(file, old.channel()), syncer);
+            FileClaim claim = FileClaim.exclusive(file);
+            old.noteReplaced();
+            return new DurableMark(file, claim, syncer, mark);
+        }
+    }
+
+    /** Windows can't replace an open file, and closing it would let another process in. So the mark goes to the other page instead. */
+    private static DurableMark openInPlace(Path file, Syncer syncer) throws IOException {
+        FileClaim claim = FileClaim.exclusive(file);
+        try {
+            Mark mark = read(file, claim.channel());
+            // The newer page must be durable before the older one is overwritten.
+            syncer.force(claim.channel(), file);
+            DurableMark opened = new DurableMark(file, claim, syncer, mark);
+            opened.move(mark.segment(), mark.position(), mark.number());
+            return opened;
+        } catch (IOException | RuntimeException e) {
+            DurableFiles.closeAfter(e, claim);
+            throw e;
         }
     }
 

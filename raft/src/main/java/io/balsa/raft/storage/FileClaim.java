@@ -1,9 +1,10 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * in. For the same reason nothing else may open the file while it is claimed. {@link FileChannel#tryLock()} alone notices the
  * first claim only when the second channel is open.
  */
-final class FileClaim implements AutoCloseable {
+final class FileClaim implements Closeable {
     /**
      * The system properties with this prefix and a file's identity are the claims of this JVM. A static field would not
      * suffice, because an application server may load this class more than once.
@@ -88,8 +89,7 @@ final class FileClaim implements AutoCloseable {
             channel = shared
                     ? FileChannel.open(file, StandardOpenOption.READ)
                     : FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            FileLock lock = channel.tryLock(0, Long.MAX_VALUE, shared);
-            if (lock == null) {
+            if (!PlatformFiles.tryLock(channel, shared)) {
                 throw new HeldException(file, read(channel));
             }
             if (!PROPERTY_PREFIX.concat(identityOf(file)).equals(property)) {

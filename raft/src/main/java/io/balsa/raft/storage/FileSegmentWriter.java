@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Invariant;
+import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
@@ -222,8 +222,8 @@ final class FileSegmentWriter implements SegmentWriter {
         // Behind padding, nothing but zeros may end the sequence.
         allocatedTo = pads ? DirectWrites.BLOCK_BYTES : channel.size() - channel.size() % DirectWrites.BLOCK_BYTES;
         DurableFiles.writeFully(channel, zeros(DirectWrites.BLOCK_BYTES), 0);
-        channel.force(false);
-        Files.move(spare, file, StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.forceFile(channel, false);
+        PlatformFiles.rename(spare, file);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.DiskFullException;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /** Receives a snapshot from another server into a file. After a restart, it continues behind the last complete block. */
 final class FileSnapshotReceiving implements SnapshotStorage.Receiving {
@@ -140,6 +140,7 @@ final class FileSnapshotReceiving implements SnapshotStorage.Receiving {
             return 0;
         }
         Path copy = part.resolveSibling(part.getFileName() + SnapshotFiles.WRITING_SUFFIX);
+        long copiedBytes;
         try (InputStream stored = SnapshotBytes.stream(part, encryption);
                 SnapshotFileOutput output = new SnapshotFileOutput(copy, 0, syncer, encryption)) {
             byte[] buffer = new byte[BUFFER_BYTES];
@@ -149,9 +150,10 @@ final class FileSnapshotReceiving implements SnapshotStorage.Receiving {
                 output.write(buffer, 0, read);
             } while (read > 0);
             output.sync();
-            Files.move(copy, part, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            return output.position();
+            copiedBytes = output.position();
         }
+        PlatformFiles.rename(copy, part);
+        return copiedBytes;
     }
 
     @Override

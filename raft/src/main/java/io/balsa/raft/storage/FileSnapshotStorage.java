@@ -3,6 +3,7 @@ package io.balsa.raft.storage;
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.SnapshotDamagedException;
@@ -13,7 +14,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -148,7 +148,7 @@ public final class FileSnapshotStorage implements SnapshotStorage {
     private Path named(Path file, SnapshotDescription description) throws IOException {
         Path published = SnapshotFiles.published(directory, description.metadata());
         if (!published.equals(file)) {
-            Files.move(file, published, StandardCopyOption.ATOMIC_MOVE);
+            PlatformFiles.rename(file, published);
             syncer.forceDirectory(directory);
         }
         return published;
@@ -156,7 +156,7 @@ public final class FileSnapshotStorage implements SnapshotStorage {
 
     private void setAside(Path file, String why) throws IOException {
         Path aside = SnapshotFiles.damaged(file);
-        Files.move(file, aside, StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.rename(file, aside);
         syncer.forceDirectory(directory);
         String what = "damaged snapshot: " + file + ": " + why + "; it was renamed to " + aside.getFileName();
         LOG.warn("{}. The node uses an older snapshot and the log, if they are complete", what);
@@ -206,7 +206,7 @@ public final class FileSnapshotStorage implements SnapshotStorage {
     synchronized void publish(Path file, SnapshotDescription description) {
         Path published = SnapshotFiles.published(directory, description.metadata());
         try {
-            Files.move(file, published, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            PlatformFiles.rename(file, published);
             syncer.forceDirectory(directory);
         } catch (IOException e) {
             throw DurableFiles.writeFailure("publish", published, e);

@@ -1,11 +1,12 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class GroupFiles {
 
     /** Whether the host with this data directory knows a group of this name, also one that is elsewhere or was deleted. */
     public static boolean isKnown(Path directory, String group) {
-        return Files.exists(directory.resolve(CATALOG).resolve(group + ENTRY));
+        return Files.exists(entryFile(directory.resolve(CATALOG), group));
     }
 
     public SharedGroupLogs logs() {
@@ -89,7 +90,7 @@ public final class GroupFiles {
         Map<String, byte[]> entries = new TreeMap<>();
         for (String group : groupsIn(catalog)) {
             try {
-                entries.put(group, read(catalog.resolve(group + ENTRY)));
+                entries.put(group, read(entryFile(catalog, group)));
             } catch (StorageException corrupt) {
                 if (logs.has(group) || Files.exists(directoryOf(group))) {
                     throw new StorageException(
@@ -106,6 +107,10 @@ public final class GroupFiles {
             }
         }
         return entries;
+    }
+
+    private static Path entryFile(Path parent, String group) {
+        return PortableNames.resolve(parent, "", group, ENTRY);
     }
 
     /** Gives restored data the entry with which its host first starts it. It lies with the data, so that deleting that cancels the restore. */
@@ -128,20 +133,20 @@ public final class GroupFiles {
         Optional<byte[]> entry = intactEntryIn(from, group);
         if (entry.isPresent()) {
             DurableFiles.createDirectories(to.resolve(CATALOG));
-            write(to.resolve(CATALOG).resolve(group + ENTRY), entry.get());
+            write(entryFile(to.resolve(CATALOG), group), entry.get());
         }
     }
 
     private static List<String> groupsIn(Path parent) {
         return namesIn(parent).stream()
                 .filter(name -> name.endsWith(ENTRY))
-                .map(name -> name.substring(0, name.length() - ENTRY.length()))
+                .map(name -> PortableNames.nameOf(name.substring(0, name.length() - ENTRY.length())))
                 .toList();
     }
 
     /** The entry of a group in the data directory of a stopped host. */
     public static Optional<byte[]> entryIn(Path directory, String group) {
-        return Optional.of(directory.resolve(CATALOG).resolve(group + ENTRY))
+        return Optional.of(entryFile(directory.resolve(CATALOG), group))
                 .filter(Files::exists)
                 .map(GroupFiles::read);
     }
@@ -156,7 +161,7 @@ public final class GroupFiles {
 
     /** Replaces an entry, atomically and durably. */
     public void save(String group, byte[] entry) {
-        write(catalog.resolve(group + ENTRY), entry);
+        write(entryFile(catalog, group), entry);
     }
 
     private static void write(Path file, byte[] entry) {
@@ -193,7 +198,7 @@ public final class GroupFiles {
 
     /** Leaves the order for the data in {@link #restoredIn}, which must be complete. */
     public static void orderRestore(Path directory, String group, byte[] order) {
-        write(directory.resolve(RESTORES).resolve(group + ENTRY), order);
+        write(entryFile(directory.resolve(RESTORES), group), order);
     }
 
     /** The orders to restore, by group. */
@@ -201,14 +206,14 @@ public final class GroupFiles {
         Path restores = directory.resolve(RESTORES);
         Map<String, byte[]> orders = new TreeMap<>();
         if (Files.exists(restores)) {
-            groupsIn(restores).forEach(group -> orders.put(group, read(restores.resolve(group + ENTRY))));
+            groupsIn(restores).forEach(group -> orders.put(group, read(entryFile(restores, group))));
         }
         return orders;
     }
 
     /** The order to restore a group, in a host's data directory. */
     public static Optional<byte[]> restoreIn(Path directory, String group) {
-        return Optional.of(directory.resolve(RESTORES).resolve(group + ENTRY))
+        return Optional.of(entryFile(directory.resolve(RESTORES), group))
                 .filter(Files::exists)
                 .map(GroupFiles::read);
     }
@@ -257,7 +262,7 @@ public final class GroupFiles {
     public void useRestored(String group) {
         try {
             if (hasRestored(group)) {
-                Files.move(restoredIn(directory, group), directoryOf(group), StandardCopyOption.ATOMIC_MOVE);
+                PlatformFiles.rename(restoredIn(directory, group), directoryOf(group));
                 DurableFiles.forceDirectory(directory);
                 DurableFiles.forceDirectory(directory.resolve(RESTORES));
             }
@@ -273,7 +278,7 @@ public final class GroupFiles {
 
     /** The same in the data directory of a stopped host. */
     public static void forgetRestore(Path directory, String group) {
-        Path file = directory.resolve(RESTORES).resolve(group + ENTRY);
+        Path file = entryFile(directory.resolve(RESTORES), group);
         try {
             if (Files.deleteIfExists(file)) {
                 DurableFiles.forceDirectory(file.getParent());

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PortableNames;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -19,14 +20,15 @@ public final class GroupLayout {
 
     /** The data directory of one group of a host. */
     public static Path directoryOf(Path host, String group) {
-        return host.resolve(PREFIX + group);
+        return PortableNames.resolve(host, PREFIX, group, "");
     }
 
     /** The group whose data directory would have this name. */
     static Optional<String> groupOf(String fileName) {
         return Optional.of(fileName)
-                .filter(name -> name.matches(PREFIX + "[A-Za-z0-9._-]{1,64}"))
-                .map(name -> name.substring(PREFIX.length()));
+                .filter(name -> name.startsWith(PREFIX))
+                .map(name -> PortableNames.nameOf(name.substring(PREFIX.length())))
+                .filter(group -> group.matches("[A-Za-z0-9._-]{1,64}"));
     }
 
     /** The directories of a state on disk, below the data directory of its group. */

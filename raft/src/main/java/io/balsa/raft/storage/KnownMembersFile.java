@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.StorageException;
@@ -57,8 +58,10 @@ public final class KnownMembersFile implements KnownMembers {
 
     static Path fileBeside(Path directory, String group) {
         Path absolute = directory.toAbsolutePath().normalize();
-        String ofGroup = group.isEmpty() ? "" : ".group-" + group;
-        return absolute.resolveSibling(absolute.getFileName() + ofGroup + ".members");
+        Path parent = absolute.resolveSibling("");
+        return group.isEmpty()
+                ? parent.resolve(absolute.getFileName() + ".members")
+                : PortableNames.resolve(parent, absolute.getFileName() + ".group-", group, ".members");
     }
 
     @Override

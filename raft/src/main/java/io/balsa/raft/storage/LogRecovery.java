@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.StorageException;
@@ -241,7 +242,7 @@ final class LogRecovery {
         for (Map.Entry<Integer, Path> segment : segments.entrySet()) {
             Path sealed = SegmentFiles.sealed(directory, segment.getKey());
             if (!sealed.equals(segment.getValue())) {
-                Files.move(segment.getValue(), sealed);
+                PlatformFiles.rename(segment.getValue(), sealed);
             }
         }
     }

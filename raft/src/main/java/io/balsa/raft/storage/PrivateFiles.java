@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -47,11 +48,11 @@ public final class PrivateFiles {
                 // Opened below.
             }
         }
-        return FileChannel.open(file, options, attributes(file, FILE));
+        return FileChannel.open(file, options, PlatformFiles.withPermissions(file, FILE));
     }
 
     private static FileChannel openNew(Path file, Set<? extends OpenOption> options) throws IOException {
-        FileChannel opened = FileChannel.open(file, options, attributes(file, FILE));
+        FileChannel opened = FileChannel.open(file, options, PlatformFiles.withPermissions(file, FILE));
         try {
             FileOwners.inherit(file);
             return opened;
@@ -63,7 +64,7 @@ public final class PrivateFiles {
 
     /** Creates an empty file. */
     public static void create(Path file) throws IOException {
-        Files.createFile(file, attributes(file, FILE));
+        Files.createFile(file, PlatformFiles.withPermissions(file, FILE));
         FileOwners.inherit(file);
     }
 
@@ -92,23 +93,13 @@ public final class PrivateFiles {
 
     /** The attributes of a new directory. */
     static FileAttribute<?>[] forDirectories(Path directory) {
-        return attributes(directory, DIRECTORY);
-    }
-
-    private static FileAttribute<?>[] attributes(Path path, Set<PosixFilePermission> permissions) {
-        return hasRights(path)
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)}
-                : new FileAttribute<?>[0];
-    }
-
-    private static boolean hasRights(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        return PlatformFiles.withPermissions(directory, DIRECTORY);
     }
 
     /** Logs it if users outside of the directory's group may read what is in it. */
     static void warnIfOpenToOthers(Path directory) {
         try {
-            if (hasRights(directory) && !Collections.disjoint(Files.getPosixFilePermissions(directory), OF_OTHERS)) {
+            if (!Collections.disjoint(PlatformFiles.permissionsOf(directory), OF_OTHERS)) {
                 LOG.warn(
                         "Other users of this machine may read the data directory {}; to prevent that: chmod -R go= {}",
                         directory,

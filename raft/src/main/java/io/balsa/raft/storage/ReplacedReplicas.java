@@ -4,6 +4,7 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.LogStorage;
@@ -13,7 +14,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -187,7 +187,7 @@ public final class ReplacedReplicas {
                     PrivateFiles.create(latest.resolve(USED_MARKER));
                     DurableFiles.forceDirectory(latest);
                 }
-                Files.move(replica, kept, StandardCopyOption.ATOMIC_MOVE);
+                PlatformFiles.rename(replica, kept);
             } finally {
                 space.release(claimed);
                 deleteIfPartial(latest, kept);
@@ -225,7 +225,7 @@ public final class ReplacedReplicas {
 
     private static void moveOver(Path source, Path target) throws IOException {
         StoreDirectory.delete(target);
-        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.rename(source, target);
         DurableFiles.forceDirectory(target.getParent());
     }
 

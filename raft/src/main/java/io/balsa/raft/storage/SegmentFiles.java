@@ -1,11 +1,11 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
@@ -88,7 +88,7 @@ final class SegmentFiles {
     /** Turns a segment that the log no longer needs into a spare. */
     static void spare(Path segment) throws IOException {
         Path spare = segment.resolveSibling(number(segment) + SPARE_SUFFIX);
-        Files.move(segment, spare, StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.rename(segment, spare);
     }
 
     /** Deletes the segments below one, the oldest first. */

@@ -4,11 +4,11 @@ import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.DataDirectoryException.Reason;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 
@@ -141,7 +141,11 @@ public final class StoppedNode implements AutoCloseable {
     public Path discard() {
         Path target = free();
         try {
-            Files.move(directory.toAbsolutePath(), target, StandardCopyOption.ATOMIC_MOVE);
+            if (PlatformFiles.IS_WINDOWS) {
+                // Windows renames no directory with an open file. So the rename also fails if a node starts now.
+                lock.close();
+            }
+            PlatformFiles.rename(directory.toAbsolutePath(), target);
             DurableFiles.forceDirectory(target.getParent());
             return target;
         } catch (AtomicMoveNotSupportedException e) {

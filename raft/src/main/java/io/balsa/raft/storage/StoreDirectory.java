@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.core.SnapshotDescription;
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import java.io.File;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,7 +121,7 @@ public final class StoreDirectory {
 
     /** Moves received files to where a restart deletes them. Opening them changes them, so no transfer may resume with them. */
     Path stage(Path files) throws IOException {
-        Path staged = Files.move(files, newCheckpoint(), StandardCopyOption.ATOMIC_MOVE);
+        Path staged = PlatformFiles.rename(files, newCheckpoint());
         syncer.forceDirectory(files.getParent());
         return staged;
     }
@@ -137,7 +137,7 @@ public final class StoreDirectory {
     /** Gives a complete and durable checkpoint its name. An earlier one of that index stays, since a snapshot may already rely on it. */
     synchronized void publish(Path files, long index) throws IOException {
         if (!hasReceived(index)) {
-            Files.move(files, received(index), StandardCopyOption.ATOMIC_MOVE);
+            PlatformFiles.rename(files, received(index));
         }
         syncer.forceDirectory(root);
     }
@@ -147,10 +147,10 @@ public final class StoreDirectory {
         Path replaced = root.resolve(REPLACED);
         if (Files.exists(store())) {
             delete(replaced);
-            Files.move(store(), replaced, StandardCopyOption.ATOMIC_MOVE);
+            PlatformFiles.rename(store(), replaced);
             syncer.forceDirectory(root);
         }
-        Files.move(received(index), store(), StandardCopyOption.ATOMIC_MOVE);
+        PlatformFiles.rename(received(index), store());
         syncer.forceDirectory(root);
     }
 
@@ -177,7 +177,7 @@ public final class StoreDirectory {
             for (Path received : SnapshotFiles.list(root, RECEIVED + "*")) {
                 if (Long.parseLong(received.getFileName().toString().substring(RECEIVED.length())) <= index) {
                     // Renamed first: after a crash, what is left of it must not be installed.
-                    Path obsolete = Files.move(received, newCheckpoint(), StandardCopyOption.ATOMIC_MOVE);
+                    Path obsolete = PlatformFiles.rename(received, newCheckpoint());
                     syncer.forceDirectory(root);
                     delete(obsolete);
                 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.logging.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -128,7 +128,7 @@ enum StoreOrigin {
     private static boolean tryToMove(Path store, Path aside) {
         try {
             StoreDirectory.delete(aside);
-            Files.move(store, aside, StandardCopyOption.ATOMIC_MOVE);
+            PlatformFiles.rename(store, aside);
             return true;
         } catch (IOException e) {
             LOG.debug("can't move {} to {}", store, aside, e);

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.nio.file.Path;
 @FunctionalInterface
 public interface Syncer {
     /** Syncs to the real disk. */
-    Syncer DISK = (channel, file) -> channel.force(false);
+    Syncer DISK = (channel, file) -> PlatformFiles.forceFile(channel, false);
 
     /**
      * Returns when the whole content of the file is durable.

@@ -1,12 +1,12 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.port.DamagedRecordException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.NavigableMap;
 
@@ -84,7 +84,7 @@ final class UnprovenTail implements AutoCloseable {
         }
         try {
             syncer.force(channel, unpublished);
-            Files.move(unpublished, SegmentFiles.sealed(directory, segment), StandardCopyOption.ATOMIC_MOVE);
+            PlatformFiles.rename(unpublished, SegmentFiles.sealed(directory, segment));
             syncer.forceDirectory(directory);
         } catch (IOException e) {
             throw DurableFiles.writeFailure("sync", unpublished, e);

@@ -28,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup appears under its name only when all of it has come. */
@@ -91,6 +93,7 @@ class BackupTransferTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void aWholeBackupIsForItsOwnerOnly() throws Exception {
         Path file = temporary.resolve("backup");
         BackupFile saved = BackupTransfer.save(sending(snapshot.toByteArray()), "", file, EncryptionKeys.NONE);

@@ -32,6 +32,8 @@ class ClientCapacityTest {
 
     @Test
     void clientsLeaveDescriptorsForTheStorage() {
+        assertThat(ProcessLimits.connectionsByDescriptors(256)).isEqualTo(48);
+        assertThat(ProcessLimits.handshakesByDescriptors(256)).isEqualTo(64);
         assertThat(ProcessLimits.connectionsByDescriptors(1_024)).isEqualTo(192);
         assertThat(ProcessLimits.connectionsByDescriptors(65_536)).isEqualTo(61_120);
     }

@@ -41,7 +41,7 @@ class UptimeTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
     void anInterruptedThreadReadsItToo() {
         Uptime uptime = new Uptime(new File("/proc/uptime"));
         OptionalLong before = uptime.read();

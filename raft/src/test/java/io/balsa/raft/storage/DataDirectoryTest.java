@@ -18,6 +18,8 @@ import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
@@ -132,6 +134,7 @@ class DataDirectoryTest {
     @Tag("case-39")
     @Tag("case-91")
     @Tag("slow")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no signal that pauses a process")
     void anotherProcessIsRefusedEvenWhileTheFirstIsStalled() throws Exception {
         try (ChildJvm holder = ChildJvm.start(List.of(), RuntimeFlags.needed(), Holder.class, path().toString())) {
             assertThat(holder.awaitLine("locked")).isNotNull();

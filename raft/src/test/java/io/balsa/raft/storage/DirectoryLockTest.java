@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lock that keeps a second node, in this process or another, from the data directory of a running one. */
@@ -102,6 +104,7 @@ class DirectoryLockTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege on Windows")
     void aSecondOpenInThisProcessDoesNotUnlockTheDirectory() throws IOException {
         Path link = Files.createSymbolicLink(temporary.resolve("link"), path());
         Path roundabout = path().resolve("..").resolve("n1");

@@ -21,6 +21,8 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +92,7 @@ class PemFilesTest {
         "RSA, genrsa 2048, BEGIN PRIVATE KEY",
         "EdDSA, genpkey -algorithm ed25519, BEGIN PRIVATE KEY"
     })
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs OpenSSL 3, and macOS has LibreSSL")
     void readsTheKeysOfOpenssl(String algorithm, String command, String beginning) throws Exception {
         assumeThat(OPENSSL).exists();
         Path file = directory.resolve("key.pem");
@@ -110,6 +113,7 @@ class PemFilesTest {
 
     @ParameterizedTest
     @CsvSource({"pkcs8 -topk8, ENCRYPTED PRIVATE KEY", "ec -aes256, 'Proc-Type: 4,ENCRYPTED'"})
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs OpenSSL 3, and macOS has LibreSSL")
     void saysHowToRemoveAPassword(String command, String beginning) throws Exception {
         assumeThat(OPENSSL).exists();
         Path plain = directory.resolve("plain.pem");

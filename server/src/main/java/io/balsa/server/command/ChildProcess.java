@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import java.io.IOException;
@@ -56,7 +57,8 @@ final class ChildProcess {
     void forward(Signals.Signal signal) {
         if (signal.name().equals("TERM")) {
             process.destroy();
-        } else {
+        } else if (!PlatformFiles.IS_WINDOWS) {
+            // On Windows, Ctrl-C reaches all processes of the console, and nothing else sends SIGINT.
             forwardInterrupt();
         }
     }

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import io.balsa.raft.logging.Log;
+import io.balsa.server.RuntimeModules;
 import java.lang.management.ManagementFactory;
 
 /** Warns if Java has chosen the Serial collector by itself, as it does on small machines unless the launcher starts it. */
@@ -15,7 +16,8 @@ final class CollectorWarning {
     private CollectorWarning() {}
 
     static void logIfSerial() {
-        if (ManagementFactory.getGarbageCollectorMXBeans().stream()
+        if (RuntimeModules.has("jdk.management")
+                && ManagementFactory.getGarbageCollectorMXBeans().stream()
                         .anyMatch(bean -> bean.getName().equals(SERIAL))
                 && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                                 .getVMOption("UseSerialGC")

@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.files.PlatformFiles;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ final class EncodedCommand {
      * @param environment added to this process's own
      */
     static ProcessBuilder of(List<String> command, Map<String, String> environment) {
-        return of(command, environment, encodesAll());
+        // Windows takes them as UTF-16, whatever the locale.
+        return of(command, environment, PlatformFiles.IS_WINDOWS || encodesAll());
     }
 
     static ProcessBuilder of(List<String> command, Map<String, String> environment, boolean localeIsUtf8) {

@@ -91,7 +91,7 @@ final class DemoCluster {
         yaml.append("cluster:\n  id: demo\n");
         yaml.append("node:\n  id: ").append(node.name).append('\n');
         yaml.append("  data_directory: '")
-                .append(processes.directory().resolve(node.name))
+                .append(processes.directory().resolve(node.name).toString().replace("'", "''"))
                 .append("'\n");
         yaml.append("  client_port: ").append(node.clientPort).append('\n');
         yaml.append("nodes:\n");

@@ -1,5 +1,7 @@
 package io.balsa.server.demo;
 
+import io.balsa.raft.files.PlatformFiles;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -62,7 +64,22 @@ public final class Terminal {
         return TERMINALS.computeIfAbsent(descriptor, Terminal::findOut);
     }
 
+    /** Without a shell, Java tells only whether both standard input and standard output are a terminal. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean hasConsole() {
+        Console console = System.console();
+        try {
+            return console != null
+                    && (boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException beforeJava22) {
+            return true;
+        }
+    }
+
     private static boolean findOut(int descriptor) {
+        if (PlatformFiles.IS_WINDOWS) {
+            return hasConsole();
+        }
         try {
             // On Linux the name decides the usual cases. A shell would add a tenth to the time of a short command.
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))

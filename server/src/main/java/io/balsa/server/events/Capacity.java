@@ -11,7 +11,8 @@ final class Capacity {
 
     static String ofConnections(NodeId node, ConnectionCounts counts) {
         return "node " + node + " is at its limit of " + counts.max() + " client connections and rejects new clients ("
-                + counts.rejected() + " so far): close clients, or raise network.max_connections and the heap (-Xmx)";
+                + counts.rejected()
+                + " so far): close clients, or raise network.max_connections, which needs enough open files (ulimit -n) and heap (-Xmx)";
     }
 
     static String ofShare(NodeId node, MemoryUse.Share share) {

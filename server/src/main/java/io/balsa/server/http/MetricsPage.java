@@ -1,5 +1,6 @@
 package io.balsa.server.http;
 
+import io.balsa.server.RuntimeModules;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.node.NodeMetrics;
 import io.micrometer.core.instrument.Gauge;
@@ -23,7 +24,7 @@ final class MetricsPage implements AutoCloseable {
     private static final String TEXT_FORMAT = "text/plain; version=0.0.4; charset=utf-8";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private final Optional<JvmGcMetrics> collections;
     private final Path dataDirectory;
     private final long intervalNanos;
     // Guarded by this.
@@ -35,12 +36,20 @@ final class MetricsPage implements AutoCloseable {
     MetricsPage(Path dataDirectory, Duration interval) {
         this.dataDirectory = dataDirectory;
         this.intervalNanos = interval.toNanos();
+        this.collections =
+                RuntimeModules.has("java.management") ? Optional.of(bindJvmMetrics(registry)) : Optional.empty();
+    }
+
+    /** Returns those that must be closed. */
+    private static JvmGcMetrics bindJvmMetrics(PrometheusMeterRegistry registry) {
+        JvmGcMetrics collections = new JvmGcMetrics();
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         collections.bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
+        return collections;
     }
 
     /** Adds the metrics of a node and its disk. */
@@ -71,7 +80,7 @@ final class MetricsPage implements AutoCloseable {
 
     @Override
     public void close() {
-        collections.close();
+        collections.ifPresent(JvmGcMetrics::close);
         registry.close();
     }
 }

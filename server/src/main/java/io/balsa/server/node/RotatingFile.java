@@ -1,5 +1,6 @@
 package io.balsa.server.node;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,7 +9,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
@@ -85,7 +85,7 @@ final class RotatingFile extends OutputStream {
             for (int number = kept; number > 0; number--) {
                 Path newer = number == 1 ? file : numbered(number - 1);
                 if (Files.exists(newer)) {
-                    Files.move(newer, numbered(number), StandardCopyOption.REPLACE_EXISTING);
+                    PlatformFiles.rename(newer, numbered(number));
                 }
             }
         } catch (IOException cannotRename) {

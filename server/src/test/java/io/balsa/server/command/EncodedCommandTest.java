@@ -8,11 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class EncodedCommandTest {
     private static final List<String> PRINT = List.of("sh", "-c", "printf '%s|' \"$NAME\" \"$@\"", "sh");
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it needs sh")
     void allTextArrivesAsUtf8WithoutALocale() throws Exception {
         String awkward = "a b\n$HOME `id` 'x' \"y\" \\0101 %s größe 鎖\n";
         assertThat(run(awkward, false)).isEqualTo("größe=1|" + awkward + "||-n|");

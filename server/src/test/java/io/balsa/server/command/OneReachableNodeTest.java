@@ -23,10 +23,13 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands through a tunnel to one follower. The addresses that the nodes advertise lead nowhere, or to another cluster. */
 @Tag("slow")
+@DisabledOnOs(value = OS.MAC, disabledReason = "macOS lacks the address 127.0.0.2")
 class OneReachableNodeTest {
     private static final String ADVERTISED_HOST = "127.0.0.2";
 

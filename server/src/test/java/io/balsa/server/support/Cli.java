@@ -48,7 +48,11 @@ public final class Cli {
         StringWriter err = new StringWriter();
         int exitCode =
                 Balsa.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments.toArray(String[]::new));
-        return new Result(exitCode, out.toString(), err.toString());
+        return new Result(exitCode, withLineFeeds(out), withLineFeeds(err));
+    }
+
+    private static String withLineFeeds(StringWriter printed) {
+        return printed.toString().replace(System.lineSeparator(), "\n");
     }
 
     /** Reads a JSON object; JSON is a part of YAML. */

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Among the tests of the server, whose JSON parser reads the lines. */
@@ -93,11 +95,11 @@ class AuditLogTest {
                 .containsEntry("result", "done");
         assertThat(Instant.parse((String) lines.get(0).get("time"))).isAfter(before);
         assertThat(lines.get(1)).containsEntry("user", "").containsEntry("result", "denied");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-------");
+        assertOnlyForOwner(file);
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void anExistingFileIsContinuedAndClosedToOtherUsers() throws IOException {
         Path file = file();
         Files.createDirectory(file.getParent());
@@ -107,8 +109,7 @@ class AuditLogTest {
             log.answered(event("alice", PUT, "done"));
         }
         assertThat(Files.readAllLines(file)).hasSize(2).startsWith("{}");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-------");
+        assertOnlyForOwner(file);
     }
 
     @Test
@@ -204,8 +205,7 @@ class AuditLogTest {
         assertThat(directory.resolve("a.log.1")).hasContent("third\n4\n");
         assertThat(directory.resolve("a.log.2")).hasContent("second\n");
         assertThat(directory.resolve("a.log.3")).doesNotExist();
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-------");
+        assertOnlyForOwner(file);
     }
 
     @Test
@@ -215,6 +215,13 @@ class AuditLogTest {
             assertThatThrownBy(() -> open(false))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("another node writes this file");
+        }
+    }
+
+    private static void assertOnlyForOwner(Path file) throws IOException {
+        if (!OS.WINDOWS.isCurrentOs()) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
         }
     }
 }

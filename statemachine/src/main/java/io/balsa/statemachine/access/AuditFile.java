@@ -1,5 +1,6 @@
 package io.balsa.statemachine.access;
 
+import io.balsa.raft.files.PlatformFiles;
 import io.balsa.raft.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -69,14 +69,14 @@ final class AuditFile implements AuditStore {
     }
 
     private void replace() throws IOException {
-        channel.force(true);
+        PlatformFiles.forceFile(channel, true);
         channel.close();
         for (int i = keptFiles - 1; i > 0; i--) {
             if (Files.exists(full(i))) {
-                Files.move(full(i), full(i + 1), StandardCopyOption.REPLACE_EXISTING);
+                PlatformFiles.rename(full(i), full(i + 1));
             }
         }
-        Files.move(file, full(1), StandardCopyOption.REPLACE_EXISTING);
+        PlatformFiles.rename(file, full(1));
         openChannel();
     }
 
@@ -88,7 +88,7 @@ final class AuditFile implements AuditStore {
         FileChannel opened = PrivateFiles.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         try {
             requireAlone(opened);
-            Files.setPosixFilePermissions(file, OWNER_ONLY);
+            PlatformFiles.setPermissions(file, OWNER_ONLY);
             size = opened.size();
             channel = opened;
         } catch (IOException | RuntimeException failure) {
@@ -102,7 +102,7 @@ final class AuditFile implements AuditStore {
         boolean isAlone;
         try {
             // The lock ends when the channel is closed.
-            isAlone = opened.tryLock() != null;
+            isAlone = PlatformFiles.tryLock(opened, false);
         } catch (OverlappingFileLockException sameProcess) {
             isAlone = false;
         }
@@ -115,7 +115,7 @@ final class AuditFile implements AuditStore {
     public void close() {
         try {
             if (channel.isOpen()) {
-                channel.force(true);
+                PlatformFiles.forceFile(channel, true);
                 channel.close();
             }
         } catch (IOException e) {

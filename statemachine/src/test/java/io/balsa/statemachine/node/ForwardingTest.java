@@ -38,10 +38,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Embedded nodes that advertise an address at which nothing listens, and clients that reach one follower. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Tag("slow")
+@DisabledOnOs(value = OS.MAC, disabledReason = "macOS lacks the address 127.0.0.2")
 class ForwardingTest {
     private static final Duration LONG = TestTimeouts.DEFAULT;
     private static final SessionOptions OPTIONS =

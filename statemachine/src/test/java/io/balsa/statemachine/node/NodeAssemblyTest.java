@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeAssemblyTest {
@@ -152,6 +154,7 @@ class NodeAssemblyTest {
 
     /** All tests of this module run without JVM flags. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Balsa supports Chronicle Queue only on Linux")
     void onlyAChronicleLogNeedsFlags(@TempDir Path directory) {
         CoordinationNode.Builder node = CoordinationNode.builder("flags")
                 .member("flags", "127.0.0.1:1")

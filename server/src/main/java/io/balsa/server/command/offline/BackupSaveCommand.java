@@ -2,6 +2,7 @@ package io.balsa.server.command.offline;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -78,8 +79,10 @@ final class BackupSaveCommand extends OperatorCommand {
                     group.name(),
                     view.addressesOf(group).stream().map(HostAndPort::parse).toList());
             try {
-                save(file.resolve(group.name() + ".backup"));
-            } catch (CommandFailure failure) {
+                Path target = file.resolve(group.name() + ".backup");
+                PortableNames.requireUsable(target);
+                save(target);
+            } catch (CommandFailure | IOException failure) {
                 output.note("group '" + group.name() + "': " + failure.getMessage());
                 failed.add(group.name());
             }

@@ -1,5 +1,7 @@
 package io.balsa.server.command.offline;
 
+import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.files.PortableNames;
 import io.balsa.raft.tls.CertificateAuthority;
 import io.balsa.raft.tls.TlsFileException;
 import io.balsa.server.CommandFailure;
@@ -66,6 +68,11 @@ final class CertificateDirectory {
     /** Fails if there are files of this name. */
     void requireAbsent(String name) {
         for (Path file : List.of(certificate(name), key(name))) {
+            try {
+                PortableNames.requireUsable(file);
+            } catch (IOException e) {
+                throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+            }
             if (exists(file)) {
                 throw alreadyThere(file, null);
             }
@@ -92,13 +99,9 @@ final class CertificateDirectory {
     private void create(Path file, String text, String permissions) {
         try {
             Files.createDirectories(path);
-            boolean isPosix = Files.getFileStore(path).supportsFileAttributeView("posix");
             // Set when the file is created, so that no other user can open it before.
-            FileAttribute<?>[] attributes = isPosix
-                    ? new FileAttribute<?>[] {
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                    }
-                    : new FileAttribute<?>[0];
+            FileAttribute<?>[] attributes =
+                    PlatformFiles.withPermissions(file, PosixFilePermissions.fromString(permissions));
             Files.write(Files.createFile(file, attributes), text.getBytes(StandardCharsets.US_ASCII));
             written.add(file);
         } catch (FileAlreadyExistsException e) {

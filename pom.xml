@@ -157,6 +157,22 @@
       org.slf4j.LoggerFactory#getLogger(**)
       java.lang.System#getLogger(**)
     </balsa.forbidden.loggers>
+    <!-- Empty in modules that are no part of the product. -->
+    <balsa.forbidden.files>
+      @defaultMessage Works differently on Windows; use io.balsa.raft.files.PlatformFiles
+      java.nio.file.Files#move(**)
+      java.io.File#renameTo(**)
+      java.nio.channels.FileChannel#force(**)
+      java.nio.channels.FileChannel#lock(**)
+      java.nio.channels.FileChannel#tryLock(**)
+      java.nio.file.Files#getPosixFilePermissions(**)
+      java.nio.file.Files#setPosixFilePermissions(**)
+      java.nio.file.attribute.PosixFileAttributeView#setPermissions(**)
+      java.nio.file.attribute.PosixFilePermissions#asFileAttribute(**)
+      com.sun.nio.file.*
+      @defaultMessage Windows can't rename, truncate or delete a mapped file; read and write the channel
+      java.nio.channels.FileChannel#map(**)
+    </balsa.forbidden.files>
     <!-- The classes of the module test-rules. -->
     <balsa.test.rules>${maven.multiModuleProjectDirectory}/verification/test-rules/target/classes</balsa.test.rules>
     <!-- Which tests run, by tag. Those tagged slow and the integration tests (*IT) run with the profile slow. -->
@@ -802,7 +818,13 @@
             <signaturesFiles>
               <signaturesFile>${maven.multiModuleProjectDirectory}/verification/test-rules/forbidden-calls.txt</signaturesFile>
             </signaturesFiles>
-            <signatures>${balsa.forbidden.loggers}</signatures>
+            <signatures>
+              ${balsa.forbidden.loggers}
+              ${balsa.forbidden.files}
+            </signatures>
+            <excludes>
+              <exclude>io/balsa/raft/files/PlatformFiles.class</exclude>
+            </excludes>
             <failOnUnsupportedJava>false</failOnUnsupportedJava>
           </configuration>
           <executions>

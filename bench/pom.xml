@@ -22,6 +22,7 @@
     <balsa.test.forks>${balsa.test.concurrency}</balsa.test.forks>
     <!-- benchmarks.jar contains every rival, and is slow to build. Only the launcher and the slow tests need it: see the profiles. -->
     <balsa.bench.jar.phase>none</balsa.bench.jar.phase>
+    <balsa.forbidden.files/>
   </properties>
 
   <dependencies>

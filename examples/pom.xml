@@ -15,6 +15,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <balsa.forbidden.files/>
   </properties>
 
   <dependencies>
@@ -80,11 +81,20 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>
+                  <!-- resilience4j-core has the same files. -->
+                  <artifact>io.github.resilience4j:resilience4j-circuitbreaker</artifact>
+                  <excludes>
+                    <exclude>COPYRIGHT.txt</exclude>
+                    <exclude>LICENSE.txt</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/jpms.args</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/versions/*/OSGI-INF/**</exclude>

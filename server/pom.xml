@@ -253,14 +253,16 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/jpms.args</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <!-- They would overwrite each other. THIRD-PARTY.txt has them all. -->
                     <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
-                    <!-- JNA, JFFI and the libraries for compression bring native code for systems that Balsa is not run on. -->
+                    <exclude>META-INF/AL2.0</exclude>
+                    <exclude>META-INF/LGPL2.1</exclude>
+                    <!-- JNA, JFFI and the libraries for compression bring native code for systems where Balsa does not use it. -->
                     <exclude>aix/**</exclude>
                     <exclude>freebsd/**</exclude>
-                    <exclude>win/**</exclude>
                     <exclude>net/jpountz/util/windows/**</exclude>
                     <exclude>com/sun/jna/aix*/**</exclude>
                     <exclude>com/sun/jna/freebsd*/**</exclude>
@@ -361,6 +363,7 @@
               <finalName>balsa-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
+              <tarLongFileMode>gnu</tarLongFileMode>
             </configuration>
           </execution>
         </executions>

@@ -17,6 +17,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <balsa.forbidden.files/>
   </properties>
 
   <dependencies>

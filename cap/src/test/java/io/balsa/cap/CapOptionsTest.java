@@ -35,6 +35,13 @@ class CapOptionsTest {
     }
 
     @Test
+    void aFlagIgnoresCase() {
+        String key = "cap.availability.degradation.auto_degradation";
+        assertThat(read(key, "TRUE")).usingRecursiveComparison().isEqualTo(read(key, "true"));
+        assertThat(read(key, "False")).usingRecursiveComparison().isEqualTo(read(key, "false"));
+    }
+
+    @Test
     void eachOptionIsRead() {
         CapOptions options = read(
                 "cap.strategy", "ap",

@@ -33,7 +33,7 @@ class DiscoveryArchitectureTest {
     /** An application that embeds only Balsa's own registry needs no client of another one. */
     @ArchTest
     static final ArchRule DISCOVERY_KNOWS_SESSIONS_ONLY =
-            onlyKnow("io.balsa.discovery", "com.fasterxml.jackson.core..");
+            onlyKnow("io.balsa.discovery", "com.fasterxml.jackson.core..", "io.balsa.raft.files");
 
     @ArchTest
     static final ArchRule BACKENDS_KNOW_NO_CLIENT =

@@ -69,7 +69,8 @@ class LockArchitectureTest {
             "okhttp3..");
 
     @ArchTest
-    static final ArchRule FENCES_KNOW_NO_SERVICE = onlyKnow("io.balsa.lock.fencing..", "java.sql..");
+    static final ArchRule FENCES_KNOW_NO_SERVICE =
+            onlyKnow("io.balsa.lock.fencing..", "java.sql..", "io.balsa.raft.files");
 
     /** All packages may also use the clock for leases. */
     private static ArchRule onlyKnow(String locks, String... others) {

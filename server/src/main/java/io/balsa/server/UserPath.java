@@ -1,5 +1,7 @@
 package io.balsa.server;
 
+import io.balsa.raft.files.PlatformFiles;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -33,7 +35,7 @@ public final class UserPath {
     }
 
     private static Path replaced(String text) {
-        if (text.equals(HOME) || text.startsWith(HOME + "/")) {
+        if (text.equals(HOME) || text.startsWith(HOME + "/") || text.startsWith(HOME + File.separator)) {
             return Path.of(home() + text.substring(HOME.length()));
         }
         if (OF_OTHER_USER.matcher(text).matches()) {
@@ -51,6 +53,9 @@ public final class UserPath {
 
     private static String home() {
         String home = EnvironmentVariables.get("HOME");
+        if (home == null && PlatformFiles.IS_WINDOWS) {
+            return System.getProperty("user.home");
+        }
         if (home == null || home.isEmpty()) {
             throw new IllegalArgumentException("~ can't be replaced, because HOME is not set; write the whole path");
         }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.condition.OS;
 import picocli.CommandLine;
 
 /**
@@ -26,6 +27,7 @@ import picocli.CommandLine;
 public final class BalsaShell implements Transcript.Shell {
     private static final Pattern REQUEST = Pattern.compile("(GET|PUT|POST|DELETE) (\\S+) ?(.*)");
     private static final Pattern WORD = Pattern.compile("'(?<exact>[^']*)'|\"(?<quoted>[^\"]*)\"|(?<plain>\\S+)");
+    private static final Pattern PATH = Pattern.compile("DIR\\S+");
     private static final CommandLine COMMANDS = Balsa.commandLine();
 
     private final Path directory;
@@ -49,7 +51,7 @@ public final class BalsaShell implements Transcript.Shell {
 
     @Override
     public String run(String typed, String input) {
-        String command = typed.replace("DIR", directory.toString());
+        String command = typed.replace("DIR", withSlashes(directory.toString()));
         Matcher request = REQUEST.matcher(command);
         if (request.matches()) {
             HttpResponse<String> answer = http.exchange(
@@ -59,11 +61,19 @@ public final class BalsaShell implements Transcript.Shell {
         }
         List<String> words = words(command);
         if (words.get(0).equals("write")) {
-            return write(Path.of(words.get(1)), input.replace("DIR", directory.toString()));
+            return write(Path.of(words.get(1)), input.replace("DIR", withSlashes(directory.toString())));
         }
         Cli.Result result = runBalsa(words, input);
         String printed = result.out() + result.err() + (result.exitCode() == 0 ? "" : "exit " + result.exitCode());
-        return printed.replace(directory.toString(), "DIR");
+        // JSON doubles the backslashes of Windows.
+        String named = printed.replace(directory.toString(), "DIR")
+                .replace(directory.toString().replace("\\", "\\\\"), "DIR")
+                .replace(withSlashes(directory.toString()), "DIR");
+        return PATH.matcher(named).replaceAll(path -> Matcher.quoteReplacement(withSlashes(path.group())));
+    }
+
+    private static String withSlashes(String path) {
+        return OS.WINDOWS.isCurrentOs() ? path.replaceAll("\\\\+", "/") : path;
     }
 
     private static String write(Path file, String content) {

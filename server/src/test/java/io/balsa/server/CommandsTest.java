@@ -307,7 +307,9 @@ class CommandsTest {
         for (String command : List.of("kv get e", "service watch", "lock acquire e --ttl=1m")) {
             StringWriter err = new StringWriter();
             assertThat(run(new ShortPipe(0), err, command.split(" "))).isEqualTo(ExitCode.FAILURE.code());
-            assertThat(err).hasToString("balsa: standard output cannot be written, so a result is not shown\n");
+            assertThat(err)
+                    .hasToString("balsa: standard output cannot be written, so a result is not shown"
+                            + System.lineSeparator());
         }
         assertThat(succeed("lock", "show", "e")).isEqualTo("free\n");
     }

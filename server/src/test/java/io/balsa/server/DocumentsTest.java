@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.support.Repository;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -194,8 +195,11 @@ class DocumentsTest {
 
     static Stream<String> documents() throws IOException {
         try (Stream<Path> docs = Files.walk(Repository.file("docs"))) {
-            List<String> found = docs.map(
-                            path -> "docs/" + Repository.file("docs").relativize(path))
+            List<String> found = docs.map(path -> "docs/"
+                            + Repository.file("docs")
+                                    .relativize(path)
+                                    .toString()
+                                    .replace(File.separatorChar, '/'))
                     .filter(path -> path.endsWith(".md"))
                     .sorted()
                     .toList();

@@ -71,7 +71,7 @@ class EncryptionTest {
         String directory = temporary.resolve("orders").toString();
         succeed("log", "verify", "--data=" + directory);
         String ownConfig =
-                config("orders", "encryption: {key: \"file:" + oldKey + "\"}").toString();
+                config("orders", "encryption: {key: 'file:" + oldKey + "'}").toString();
         assertThat(succeed("snapshot", "verify", "--data=" + directory)).contains("which was not given");
         assertThat(succeed("snapshot", "verify", "--data=" + directory, "--config=" + ownConfig))
                 .contains("configuration at ");
@@ -80,7 +80,7 @@ class EncryptionTest {
         assertThat(withoutKey.exitCode()).isEqualTo(ExitCode.DATA_DAMAGED.code());
         assertThat(withoutKey.err()).contains(EncryptionKey.parse(OLD_KEY).id(), "was not given");
 
-        String encryption = "encryption: {key: %s, old_keys: [\"file:%s\"]}".formatted(NEW_KEY, oldKey);
+        String encryption = "encryption: {key: %s, old_keys: ['file:%s']}".formatted(NEW_KEY, oldKey);
         succeed("backup", "restore", backup, "--key-file=" + oldKey, "--config=" + config("restored", encryption));
         succeed("recover", "--yes", "--from=" + directory, "--config=" + config("recovered", encryption));
         assertThat(isInAFile(VALUE)).isFalse();
@@ -109,7 +109,7 @@ class EncryptionTest {
                 .doesNotContain(OLD_KEY, NEW_KEY);
         assertThat(temporary.resolve("orders")).doesNotExist();
 
-        String withOldKey = "encryption: {key: %s, old_keys: [\"file:%s\"]}".formatted(NEW_KEY, oldKey);
+        String withOldKey = "encryption: {key: %s, old_keys: ['file:%s']}".formatted(NEW_KEY, oldKey);
         succeed("data", "restore", "--from=" + copy, "--config=" + config("orders", withOldKey));
         assertThat(isInAFile(VALUE)).isFalse();
         try (ServedNode node = start("orders", WITH_NEW_KEY)) {

@@ -35,7 +35,7 @@ class ExactOutputTest {
 
     private record Result(int exitCode, byte[] out, String err) {
         String text() {
-            return new String(out, StandardCharsets.UTF_8);
+            return new String(out, StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
         }
     }
 

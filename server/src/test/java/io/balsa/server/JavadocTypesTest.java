@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.support.Repository;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,10 @@ class JavadocTypesTest {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String type = file.getFileName().toString().replace(".java", "");
                     if (named.contains(type) && Files.readString(file).contains("\npublic ")) {
-                        (isInJavadoc.test(root.relativize(file).toString()) ? documented : omitted).add(type);
+                        (isInJavadoc.test(root.relativize(file).toString().replace(File.separatorChar, '/'))
+                                        ? documented
+                                        : omitted)
+                                .add(type);
                     }
                 }
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.ServedNode;
 import io.balsa.server.support.Cli;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class LanguageOfMachineTest {
 
     private void assertNamesArePlain() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            assertThat(files.map(file -> directory.relativize(file).toString()))
+            assertThat(files.map(file -> directory.relativize(file).toString().replace(File.separatorChar, '/')))
                     .allMatch(name -> name.matches("\\p{ASCII}*"));
         }
     }

@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.support.Repository;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ class PlainWordsTest {
 
             @Override
             public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) {
-                String file = root.relativize(path).toString();
+                String file = root.relativize(path).toString().replace(File.separatorChar, '/');
                 if (isChecked(file)) {
                     files.add(file);
                 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UserPathTest {
-    private static final Path HOME = Path.of(System.getenv().getOrDefault("HOME", "/"));
+    private static final Path HOME = Path.of(System.getenv().getOrDefault("HOME", System.getProperty("user.home")));
 
     @Test
     void theHomeDirectoryIsFound() {
@@ -23,7 +23,7 @@ class UserPathTest {
     @ParameterizedTest
     @ValueSource(strings = {"data", "/var/lib/balsa", "file~", "~file", "./~/x", "./$HOME/x", "a$b", "$1,000.txt", ""})
     void otherPathsStayAsTheyAre(String text) {
-        assertThat(UserPath.of(text)).hasToString(text);
+        assertThat(UserPath.of(text)).isEqualTo(Path.of(text));
     }
 
     @ParameterizedTest

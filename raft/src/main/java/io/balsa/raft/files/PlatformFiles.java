@@ -10,6 +10,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -74,7 +75,7 @@ public final class PlatformFiles {
     }
 
     /**
-     * Locks a file until its channel is closed. Windows lets nobody else read locked bytes, so there the lock covers only one byte, far beyond
+     * Locks a file until its channel is closed. On Windows, no other channel can read locked bytes, so there the lock covers only one byte, far beyond
      * the content. It still conflicts with a lock on the whole file.
      *
      * @return false if another process holds the lock
@@ -83,6 +84,28 @@ public final class PlatformFiles {
     public static boolean tryLock(FileChannel file, boolean shared) throws IOException {
         long start = IS_WINDOWS ? Long.MAX_VALUE - 1 : 0;
         return file.tryLock(start, Long.MAX_VALUE - start, shared) != null;
+    }
+
+    /** A key that is equal for all hard links to a file. On Windows, that holds only while they exist and keep their size. */
+    public static Object identityOf(Path file) throws IOException {
+        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        return attributes.fileKey() == null ? new LinkedFile(file, attributes.size()) : attributes.fileKey();
+    }
+
+    private record LinkedFile(Path path, long size) {
+        @Override
+        public boolean equals(Object other) {
+            try {
+                return other instanceof LinkedFile link && size == link.size && Files.isSameFile(path, link.path);
+            } catch (IOException gone) {
+                return false;
+            }
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(size);
+        }
     }
 
     /** The attributes that create a file with these permissions; none on Windows, where it inherits the ACL of its directory. */

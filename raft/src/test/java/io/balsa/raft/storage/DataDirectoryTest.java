@@ -44,6 +44,7 @@ class DataDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the advice is for a POSIX shell")
     void theAdviceForAForeignDirectoryCanBeTyped() {
         Path directory = temporary.resolve("Ann's data");
         assertThat(DirectoryFailures.notWritable(directory, new AccessDeniedException(directory.toString())))

@@ -142,6 +142,7 @@ class DirectoryLockTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a deleted lock file may stay while it is open")
     void aDeletedLockFileAdmitsNoOtherNode() throws IOException {
         try (DataDirectory directory = open(path());
                 LogStorage log = directory.openLog()) {
@@ -161,6 +162,7 @@ class DirectoryLockTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a deleted lock file may stay while it is open")
     void theLogIsLockedEachTimeItIsOpened() throws IOException {
         try (DataDirectory directory = open(path())) {
             directory.openLog().close();

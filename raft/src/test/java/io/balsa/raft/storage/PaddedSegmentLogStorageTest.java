@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.adapter.LogStorageKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class PaddedSegmentLogStorageTest extends SegmentedLogStorageContract {
     PaddedSegmentLogStorageTest() {
@@ -12,6 +14,9 @@ class PaddedSegmentLogStorageTest extends SegmentedLogStorageContract {
     }
 
     @Test
+    @EnabledOnOs(
+            value = OS.LINUX,
+            disabledReason = "without direct I/O, the padding of one record fills a small segment")
     void paddingCountsInTheSizeOfTheLog() {
         for (long index = 1; index <= 11; index++) {
             log.append(List.of(Entries.entry(index, 1)));

@@ -60,7 +60,7 @@ public final class Signals implements AutoCloseable {
             try {
                 return new Api(Class.forName("sun.misc.Signal"), Class.forName("sun.misc.SignalHandler"));
             } catch (ClassNotFoundException e) {
-                throw new IllegalStateException("this JVM has no module jdk.unsupported", e);
+                throw new LinkageError("this JVM has no module jdk.unsupported", e);
             }
         }
 

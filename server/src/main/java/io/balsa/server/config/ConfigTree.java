@@ -115,7 +115,7 @@ final class ConfigTree {
         } catch (IllegalArgumentException e) {
             throw ConfigException.of(file, "not UTF-8 text");
         } catch (AccessDeniedException e) {
-            throw ConfigException.of(file, FileOwners.refusalOf(file));
+            throw ConfigException.of(file, Files.isDirectory(file) ? "is a directory" : FileOwners.refusalOf(file));
         } catch (IOException e) {
             throw ConfigException.of(
                     file, Files.isDirectory(file) ? "is a directory" : "cannot be read: " + e.getMessage());

@@ -75,7 +75,8 @@ class ReferencesInConfigurationTest {
     @Test
     void aPathMayBeginAtTheHomeDirectory() throws IOException {
         assertThat(read(CONFIG.replace("DATA", "~/no/data"), VARIABLES).dataDirectory())
-                .isEqualTo(Path.of(System.getenv().getOrDefault("HOME", "/"), "no", "data"));
+                .isEqualTo(
+                        Path.of(System.getenv().getOrDefault("HOME", System.getProperty("user.home")), "no", "data"));
         assertThatThrownBy(() -> read(CONFIG.replace("DATA", "$HOME/data"), VARIABLES))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("node.data_directory: '$HOME/data' begins with a variable that was not replaced");
@@ -141,7 +142,7 @@ class ReferencesInConfigurationTest {
         Path file = Files.writeString(directory.resolve("old"), old + "\n");
         Map<String, String> variables = new HashMap<>(VARIABLES);
         variables.put("KEY", current);
-        String section = "encryption: {key: \"${KEY}\", old_keys: [\"file:" + file + "\"]}\n";
+        String section = "encryption: {key: \"${KEY}\", old_keys: ['file:" + file + "']}\n";
         assertThat(read(CONFIG + section, variables).encryption())
                 .isEqualTo(new EncryptionKeys(
                         Optional.of(EncryptionKey.parse(current)), List.of(EncryptionKey.parse(old))));

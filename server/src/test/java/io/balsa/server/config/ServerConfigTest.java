@@ -13,6 +13,7 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.support.Repository;
 import io.balsa.server.support.Transcript;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -149,6 +150,9 @@ class ServerConfigTest {
         assertThat(config.logStorage()).isEqualTo(LogStorageKind.SEGMENT);
         assertThat(read(GOOD + "log: {storage: segment-cached}\n").logStorage())
                 .isEqualTo(LogStorageKind.SEGMENT_CACHED);
+        assertThat(read(GOOD + "health_check: {enabled: TRUE}\n").healthCheck()).isPresent();
+        assertThat(read(GOOD + "health_check: {enabled: False}\n").healthCheck())
+                .isEmpty();
         assertThat(config.maxStateBytes()).isEmpty();
         assertThat(config.healthCheck()).contains(HealthCheckConfig.defaults());
         assertThat(read(GOOD + "health_check: {enabled: false}\n").healthCheck())
@@ -212,7 +216,7 @@ class ServerConfigTest {
             return "read " + read(GOOD.replace(texts[0], texts[1]));
         } catch (CommandFailure failure) {
             assertThat(failure.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
-            return failure.getMessage().replace(directory + "/", "");
+            return failure.getMessage().replace(directory + File.separator, "");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -35,7 +35,7 @@ class TerminalTest {
         terminal.line("done");
 
         assertThat(printed().lines()).containsExactly("working", "done");
-        assertThat(printed()).doesNotContain("\r");
+        assertThat(printed().replace(System.lineSeparator(), "\n")).doesNotContain("\r");
     }
 
     private String printed() {

@@ -169,7 +169,7 @@ final class ClusterInState implements AutoCloseable {
         StringBuilder yaml = new StringBuilder(
                 """
                 cluster: {id: %s, join: %s}
-                node: {id: %s, data_directory: "%s", client_port: %d}
+                node: {id: %s, data_directory: '%s', client_port: %d}
                 nodes:
                 """
                         .formatted(

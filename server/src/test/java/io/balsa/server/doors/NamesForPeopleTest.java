@@ -91,7 +91,7 @@ class NamesForPeopleTest {
     @Test
     void programsGetTheExactName() {
         assertThat(run("lock", "show", NASTY, "--output", "json").json()).containsEntry("name", NASTY);
-        assertThat(run("kv", "get", NASTY).out()).isEqualTo(NASTY + "\n");
+        assertThat(run("kv", "get", NASTY).out()).isEqualTo(NASTY.replace(System.lineSeparator(), "\n") + "\n");
     }
 
     /** The escapes are another name, so a command that gets them would find nothing, or go on at another key. */

@@ -18,7 +18,7 @@ class HostNamesTest {
         String yaml =
                 """
                 cluster: {id: shop}
-                node: {id: n1, data_directory: "%s", client_port: 0, bind_address: 127.0.0.1, client_address: clients.test}
+                node: {id: n1, data_directory: '%s', client_port: 0, bind_address: 127.0.0.1, client_address: clients.test}
                 nodes: [{id: n1, address: node.test, port: %s}]
                 http: {endpoints: ["127.0.0.1:0"], allowed_hosts: [Proxy.test]}
                 """

@@ -23,7 +23,7 @@ public final class NodePlace {
                     data.resolveSibling(clusterId + "-" + data.getFileName() + ".yaml"),
                     """
                     cluster: {id: %s}
-                    node: {id: n1, data_directory: "%s", client_port: %s}
+                    node: {id: n1, data_directory: '%s', client_port: %s}
                     nodes: [{id: n1, address: 127.0.0.1, port: %s}]
                     %s
                     """

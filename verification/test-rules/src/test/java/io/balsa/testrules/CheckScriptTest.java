@@ -6,8 +6,11 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What {@code scripts/check} selects for a change. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the script needs bash")
 class CheckScriptTest {
     @Test
     void aSourceSelectsOnlyItsInnermostModule() throws Exception {

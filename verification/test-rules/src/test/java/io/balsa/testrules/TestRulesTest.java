@@ -84,7 +84,7 @@ class TestRulesTest {
                                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                                 .build(),
                         new TestReport(OUTPUT, new PrintStream(console, true, StandardCharsets.UTF_8)));
-        return console.toString(StandardCharsets.UTF_8);
+        return console.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 
     static class OneFails {

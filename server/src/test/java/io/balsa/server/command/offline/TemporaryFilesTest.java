@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class TemporaryFilesTest {
@@ -38,6 +40,7 @@ class TemporaryFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
     void aSignalLeavesNoValuesBehind(@TempDir Path parent) {
         try (JarProcess command = start(parent.resolve("target"))) {
             assertThat(parent).isNotEmptyDirectory();

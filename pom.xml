@@ -1070,6 +1070,22 @@
       </properties>
     </profile>
     <profile>
+      <!-- For .ci/laptops. A JVM under Wine can't read Surefire's commands from a pipe of Linux, so they go over TCP. -->
+      <id>wine</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkCount>1</forkCount>
+              <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- For a second run on unchanged sources, as in .ci/run: uses the classes that the first run has compiled and checked. -->
       <id>compiled</id>
       <properties>

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.files.PlatformFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,8 +166,7 @@ final class RunningCopy {
     /** The inode; or the path, if the file is gone or its file system has no inodes. */
     private static Object identityOf(Path file) {
         try {
-            return Objects.requireNonNullElse(
-                    Files.readAttributes(file, BasicFileAttributes.class).fileKey(), file);
+            return PlatformFiles.identityOf(file);
         } catch (IOException gone) {
             return file;
         }

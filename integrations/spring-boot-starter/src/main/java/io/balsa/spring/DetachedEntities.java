@@ -88,14 +88,10 @@ final class DetachedEntities
 
         OwnUpdates ownUpdates(String lock) {
             // An update of only some columns says nothing about the others.
-            return OwnUpdates.since(
-                    write != null && write.outcome.isCommitted && EntityRefresh.updatesAllColumns(persister)
-                            ? Math.max(readTime, write.row.time())
-                            : readTime,
-                    reader,
-                    readUnder,
-                    lock,
-                    write == null ? null : write.outcome);
+            TransactionOutcome writtenIn =
+                    write != null && EntityRefresh.updatesAllColumns(persister) ? write.outcome : null;
+            long time = writtenIn != null && writtenIn.isCommitted ? Math.max(readTime, write.row.time()) : readTime;
+            return OwnUpdates.since(time, reader, readUnder, lock, writtenIn);
         }
 
         boolean isMerged() {

@@ -2,6 +2,8 @@ package io.balsa.spring;
 
 import io.balsa.spring.TableVisibility.Rows;
 import jakarta.persistence.LockModeType;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -9,6 +11,7 @@ import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +27,7 @@ import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
@@ -45,6 +49,8 @@ final class EntityRefresh {
         /** Too late for a refresh, which would hide that it has computed from old values. The entity is only checked. */
         METHOD
     }
+
+    private static final String UNREADABLE = "it can't be read by id, so saving it could overwrite a newer value";
 
     private final SessionImplementor session;
     private final PersistenceContext context;
@@ -294,9 +300,12 @@ final class EntityRefresh {
 
     /** A row that only the method can see was not refreshed, so it lacks the time that a trigger has set at the entity's last write. */
     private boolean mayBeOwnTimestamp(String name, Object stored) {
+        String hasTrigger = "t.tableoid IN (SELECT tgrelid FROM pg_catalog.pg_trigger WHERE tgconstraint = 0)";
         boolean mayBe = (stored instanceof Temporal || stored instanceof Date)
                 && DetachedEntities.wasWritten(entity)
-                && StaleWrites.of(session).unseen().contains(entity);
+                && StaleWrites.of(session).unseen().contains(entity)
+                && Stream.of(persister.getPropertySpaces())
+                        .anyMatch(table -> RowWriters.matches(session, persister, table, id(), hasTrigger));
         if (mayBe) {
             StaleEntity.warn(
                     entry.getEntityName() + "." + name, "overwrites a newer time, which a trigger has probably set");
@@ -431,9 +440,56 @@ final class EntityRefresh {
                 && !statements().mayInvent(persister);
     }
 
+    /** Before the write of an entity that the reader could not load. Its columns can still be compared, but its collections can't. */
+    void checkUnreadableRow() {
+        if (isDeleted(new TableVisibility(session))) {
+            throw stale(UNREADABLE);
+        }
+        // That has compared only the basic attributes.
+        for (int i = 0; i < loadedState.length; i++) {
+            Type type = persister.getPropertyTypes()[i];
+            var mapping = persister.getAttributeMapping(i);
+            if (loadedState[i] instanceof PersistentCollection<?> old) {
+                if (old.wasInitialized()
+                        && (old.isDirty() || old != currentState[i])
+                        && !mapping.asPluralAttributeMapping()
+                                .getCollectionDescriptor()
+                                .isInverse()) {
+                    throw stale(UNREADABLE);
+                }
+            } else if ((type.isEntityType() || type.isComponentType())
+                    && persister.getPropertyUpdateability()[i]
+                    && AttributeValues.isKnown(loadedState[i])) {
+                mapping.breakDownJdbcValues(
+                        loadedState[i], (index, value, column) -> checkColumn(column, value), session);
+            }
+        }
+    }
+
+    private void checkColumn(SelectableMapping column, Object loaded) {
+        if (!column.isUpdateable()) {
+            return;
+        }
+        String sql =
+                RowWriters.select(persister, column.getContainingTableExpression(), column.getSelectionExpression());
+        Object stored = session.doReturningWork(connection -> {
+            try (PreparedStatement query = connection.prepareStatement(sql)) {
+                persister.getIdentifierType().nullSafeSet(query, id(), 1, session);
+                try (ResultSet row = query.executeQuery()) {
+                    return row.next()
+                            ? column.getJdbcMapping().getJdbcValueExtractor().extract(row, 1, session)
+                            : loaded;
+                }
+            }
+        });
+        if (!Objects.deepEquals(loaded, stored) && !Rounding.mayBeStoredAs(loaded, stored)) {
+            throw stale(UNREADABLE);
+        }
+    }
+
     /** For a deleted row. Once detached, changes of the entity would be ignored, and saving it would insert it again. */
-    void requireUnused(Set<Object> arguments) {
-        if (isDirty || arguments.contains(entity)) {
+    void requireUnused(Set<Object> used) {
+        if (isDirty || used.contains(entity)) {
             throw stale("its row was deleted meanwhile");
         }
     }

@@ -20,14 +20,15 @@ import org.hibernate.persister.entity.EntityPersister;
  * <ul>
  *   <li>The row was last written by one of their transactions, in which each update of the table replaces that column, or adds exactly the
  *       difference. Then nothing of another writer is left in the column.
- *   <li>The column has the constant that they assign, as {@code 'claimed'}, and the caller has replaced it in the entity. The database must
- *       not name another writer.
  *   <li>The change is not committed, so it is the current transaction's.
  * </ul>
  *
- * @param writtenIn the transaction that has last flushed the entity itself, or null
+ * @param writtenIn the transaction that has last flushed all columns of the entity itself, or null
+ * @param isOneThread whether this thread has also read the entity
  */
-record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
+record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn, boolean isOneThread) {
+    private static final String CONSTANT = "(?i)'\\w+'|\\d+|true|false|null";
+
     /**
      * The caller is this thread, and the one that has read the entity. Pooled threads also serve other holders, and a loop locks other rows, so an
      * update under a lock needs a further link to the caller.
@@ -48,7 +49,8 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
                         .flatMap(
                                 thread -> thread.since(readTime).stream().filter(run -> isOwn.test(thread, run.lock())))
                         .toList(),
-                writtenIn);
+                writtenIn,
+                reader == here);
     }
 
     /** In a loop that locks and updates one row at a time, each update would hide what another holder has done to the next row. */
@@ -57,7 +59,8 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
                 runs.stream()
                         .filter(run -> run.lock() == null || run.lock().isValid())
                         .toList(),
-                writtenIn);
+                writtenIn,
+                isOneThread);
     }
 
     /**
@@ -74,13 +77,13 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
                 return false;
             }
             String table = change.column().getContainingTableExpression();
+            String column = change.column().getSelectionExpression();
             Map<String, SqlText> texts = new HashMap<>();
             List<Run> ofTable = runs.stream()
                     .filter(run ->
                             texts.computeIfAbsent(run.sql(), SqlText::new).updates(table))
                     .toList();
-            Function<Run, String> value =
-                    run -> texts.get(run.sql()).assignedTo(change.column().getSelectionExpression());
+            Function<Run, String> value = run -> texts.get(run.sql()).assignedTo(column);
             List<Run> ofColumn =
                     ofTable.stream().filter(run -> !value.apply(run).isEmpty()).toList();
             if (ofColumn.isEmpty()) {
@@ -91,12 +94,18 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
             List<Run> last = ofTable.stream()
                     .filter(run -> writer != null && writer.equals(run.transaction()))
                     .toList();
-            boolean isOwn = (!last.isEmpty()
-                            && last.stream()
-                                    .allMatch(run -> !mayFlushRow(run, type) && accountsFor(value.apply(run), change)))
-                    || (isEdited
-                            && (writer == null || !last.isEmpty())
-                            && ofColumn.stream().anyMatch(run -> isConstant(value.apply(run), change.after())))
+            boolean isLastWriter = last.stream()
+                            .allMatch(run -> isOfCaller(run, change, isEdited)
+                                    && !mayFlushRow(run, type)
+                                    && accountsFor(value.apply(run), change))
+                    // Plain JDBC may have written the row, while these updates matched others.
+                    && last.stream()
+                            .map(value)
+                            .distinct()
+                            .anyMatch(assigned -> !assigned.matches(CONSTANT)
+                                    || RowWriters.matches(
+                                            session, type, table, id, column + " IS NOT DISTINCT FROM " + assigned));
+            boolean isOwn = isLastWriter
                     || (ofColumn.stream().anyMatch(run -> !run.outcome().isCommitted)
                             && read.isCommittedAt(attribute, id, session));
             if (!isOwn) {
@@ -109,6 +118,11 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
                     "lacks a bulk update of its own caller, which saving it overwrites");
         }
         return !changes.isEmpty();
+    }
+
+    /** While an entity passes between threads, both may serve other callers. So it may then only replace a claim, as "done" replaces "claimed". */
+    private boolean isOfCaller(Run run, Change change, boolean isEdited) {
+        return isOneThread || run.lock() != null || !run.outcome().isCommitted || (isEdited && !change.isNumber());
     }
 
     /** Then the transaction may have written the row through another instance, while its bulk update matched other rows. */
@@ -128,19 +142,6 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn) {
                 && after != null
                 && increment != null
                 && before.add(increment).compareTo(after) == 0;
-    }
-
-    /** Not for a number, which another writer may have reached by an increment. */
-    @SuppressWarnings("EnumOrdinal")
-    private static boolean isConstant(String expression, Object stored) {
-        if (stored instanceof Enum<?> constant) {
-            return expression.equals("'" + constant.name() + "'")
-                    || expression.equals(String.valueOf(constant.ordinal()));
-        }
-        if (stored instanceof Boolean flag) {
-            return expression.equalsIgnoreCase(flag.toString()) || expression.equals(flag ? "1" : "0");
-        }
-        return expression.matches("'[^']*'") && stored.equals(Fingerprint.of(expression.replace("'", "")));
     }
 
     private static BigDecimal decimal(Object value) {

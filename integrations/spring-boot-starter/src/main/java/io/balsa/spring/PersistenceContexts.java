@@ -159,11 +159,17 @@ final class PersistenceContexts {
             EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
             if (passed.contains(entity) || (!ids.isEmpty() && ids.contains(entry.getId()))) {
                 named.add(entity);
-                flatten(Arrays.stream(entry.getPersister().getValues(entity)).filter(Collection.class::isInstance))
-                        .forEach(named::add);
+                elementsOf(entry.getPersister(), entity).forEach(named::add);
             }
         }
         return named;
+    }
+
+    private static Stream<Object> elementsOf(EntityPersister type, Object owner) {
+        return flatten(Arrays.stream(type.getValues(owner))
+                .filter(Hibernate::isInitialized)
+                .map(value -> value instanceof Map<?, ?> map ? map.values() : value)
+                .filter(Collection.class::isInstance));
     }
 
     /** Loads nothing. */
@@ -214,7 +220,7 @@ final class PersistenceContexts {
             HAS_TABLE.putIfAbsent(type, exists);
             if (WARNED.add(type.getEntityName() + " " + e.getClass().getName())) {
                 LOG.warn(
-                        "{} can't be read by id, so a lock has not refreshed it, and may not check its write: {}",
+                        "{} can't be read by id, so a lock has not refreshed it: {}",
                         type.getEntityName(),
                         e.getMessage());
             }
@@ -261,7 +267,14 @@ final class PersistenceContexts {
         if (deleted.isEmpty()) {
             return;
         }
-        deleted.forEach(entity -> entity.requireUnused(passed));
+        // A collection that was not reloaded still has a deleted element, and a cascade would insert it again.
+        Set<Object> used = identitySet();
+        used.addAll(passed);
+        all.stream()
+                .filter(owner -> !owner.isCurrent() && !deleted.contains(owner))
+                .flatMap(owner -> elementsOf(owner.persister(), owner.entity()))
+                .forEach(used::add);
+        deleted.forEach(entity -> entity.requireUnused(used));
         List<EntityRefresh> others =
                 EntityRefresh.managed(session, 0).map(deleted.get(0)::forOther).toList();
         deleted.forEach(EntityRefresh::detach);

@@ -9,7 +9,7 @@ import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 
-/** Asks PostgreSQL, on the application's own connection, which transaction has written a row. Each result is null if the database can't tell. */
+/** Asks PostgreSQL, on the application's own connection, which transaction has written a row. Each result is null or false if the database can't tell. */
 final class RowWriters {
     private static final Log LOG = Log.of(RowWriters.class);
     /** A row has only the lower 32 bits. */
@@ -31,8 +31,19 @@ final class RowWriters {
     }
 
     static String lastTransaction(SessionImplementor session, EntityPersister type, String table, Object id) {
+        return query(session, select(type, table, "xmin"), true, type, id);
+    }
+
+    /** @param condition SQL, in which the row is named {@code t} */
+    static boolean matches(
+            SessionImplementor session, EntityPersister type, String table, Object id, String condition) {
+        return "1".equals(query(session, select(type, table, "(" + condition + ")::int"), true, type, id));
+    }
+
+    /** A query of one row, whose parameters are its id. */
+    static String select(EntityPersister type, String table, String value) {
         String key = String.join(" = ? AND ", SessionStatements.columnsOf(type.getIdentifierMapping()));
-        return query(session, "SELECT xmin FROM " + table + " WHERE " + key + " = ?", true, type, id);
+        return "SELECT " + value + " FROM " + table + " t WHERE " + key + " = ?";
     }
 
     /** @param mayFail as for a view. Without a savepoint, that would abort the application's transaction */

@@ -105,7 +105,11 @@ final class StaleWrites implements SessionEventListener {
         }
         try {
             if (!readsSnapshot) {
-                PersistenceContexts.merge(session, changed(), Set.of());
+                List<EntityRefresh> changed = changed();
+                PersistenceContexts.merge(session, changed, Set.of());
+                changed.stream()
+                        .filter(each -> !each.isCompared() && !each.persister().isVersioned())
+                        .forEach(EntityRefresh::checkUnreadableRow);
                 return;
             }
             for (EntityRefresh entity : changed()) {

@@ -86,7 +86,7 @@ abstract class BillingTest extends OneNodeTest {
     }
 
     @Entity(name = "Invoice")
-    @SQLRestriction("not deleted")
+    @SQLRestriction("not deleted and not hidden")
     static class Invoice {
         @Id
         long id;
@@ -97,6 +97,7 @@ abstract class BillingTest extends OneNodeTest {
         @Column(name = "misspelled")
         int amount;
 
+        Stock stock;
         boolean paid;
         boolean deleted;
 
@@ -246,7 +247,7 @@ abstract class BillingTest extends OneNodeTest {
                 CREATE TABLE customer (id bigint PRIMARY KEY, balance int, status text, deleted bool DEFAULT false, tenant text DEFAULT 'ours',
                     modified timestamptz);
                 CREATE TABLE invoice (id bigint PRIMARY KEY, amount int, paid bool, product_id bigint DEFAULT 1, customer_id bigint DEFAULT 1,
-                    deleted bool DEFAULT false, tenant text DEFAULT 'ours');
+                    deleted bool DEFAULT false, tenant text DEFAULT 'ours', hidden bool DEFAULT false, units int, reserved int);
                 CREATE TABLE product AS SELECT id, id AS price, 0 AS units, NULL::bytea AS image, NULL::bigint AS successor_id, 0 AS reserved
                     FROM generate_series(1, 3) id;
                 CREATE TABLE wish (customer_id bigint, wishes_id bigint);

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -195,18 +194,15 @@ class DetachedEntitiesTest extends BankTest {
     }
 
     /** H2 does not tell who has written a row. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aClaimIsRecognizedByItsConstant(boolean isCancelled) {
+    @Test
+    void aClaimOfAnotherRowHidesNoEqualClaim() {
         Account account = read();
         view.clear();
-        outer.executeWithoutResult(status ->
-                view.createQuery("update Account set name = 'claimed'").executeUpdate());
-        otherHolder(other -> other.name = isCancelled ? "cancelled" : other.name);
-        account.name = "done";
-        assertThat(catchThrowable(() -> save(account)) instanceof OptimisticLockingFailureException)
-                .isEqualTo(isCancelled);
-        assertStored(stored -> stored.name, isCancelled ? "cancelled" : "done");
+        outer.executeWithoutResult(status -> view.createQuery("update Account set name = 'claimed' where id = -1")
+                .executeUpdate());
+        otherHolder(other -> other.name = "claimed");
+        account.name = "cancelled";
+        assertThatThrownBy(() -> save(account)).hasMessageContaining("newer 'name'");
     }
 
     private Bond newBond() {

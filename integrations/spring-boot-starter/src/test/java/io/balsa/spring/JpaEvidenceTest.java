@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import jakarta.persistence.criteria.CriteriaQuery;
 import jakarta.persistence.criteria.Join;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** The forms of queries and updates after which a difference does, or does not, prove another writer. */
 @Tag("slow")
@@ -158,6 +160,8 @@ class JpaEvidenceTest extends BillingTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void aComputedValueWarnsAndOverwritesNothing(CapturedOutput log) {
+        // Each warning is logged once per JVM.
+        ((Collection<?>) ReflectionTestUtils.getField(StaleEntity.class, "WARNED")).clear();
         inRequest(() -> {
             Product product = (Product) entities.createNativeQuery(
                             "SELECT id, abs(price) AS price, units, reserved, image, successor_id FROM product WHERE id = 1",
@@ -220,9 +224,119 @@ class JpaEvidenceTest extends BillingTest {
     }
 
     @Test
-    void aViewNamesNoWriterAndFailsNoClaim() {
+    void noUpdateIsLostBehindAViewThatNamesNoWriter() {
         other.execute("ALTER TABLE customer RENAME TO person; CREATE VIEW customer AS TABLE person");
-        aClaimedRowIsSavedOnAnotherThread("update Customer set status = 'claimed'");
+        Customer customer = find();
+        bulk("update Customer set status = 'claimed' where id = 2");
+        other.execute("UPDATE customer SET status = 'claimed'");
+        customer.status = "cancelled";
+        assertRejected(customer);
+    }
+
+    @Test
+    void noUpdateIsLostToJdbcBesideAClaimOfAnotherRow() {
+        Customer customer = find();
+        other.execute("UPDATE customer SET status = 'cancelled'");
+        unlocked.call(
+                null,
+                () -> bulk("update Customer set status = 'claimed' where id = 2")
+                        + jdbc.update("UPDATE customer SET balance = 0"));
+        assertRejected(customer);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"balance = balance + 1, true", "balance = balance + 1, false", "modified = instant, true"})
+    void noUpdateIsLostOnAThreadThatServesAnotherCaller(String change, boolean isReader) {
+        Customer customer = isReader ? find() : onNewThread(JpaEvidenceTest::find);
+        bulk("update Customer set " + change);
+        customer.balance++;
+        Supplier<Object> save = () -> save(customer);
+        assertThatThrownBy(isReader ? () -> onNewThread(save) : save::get).hasMessageContaining("overwrite a newer");
+    }
+
+    @Test
+    void noUpdateIsLostByACascadeFromANarrowedCollection() {
+        inRequest(() -> {
+            Customer customer = entities.createQuery(
+                            "from Customer c join fetch c.invoices i where i.paid = false", Customer.class)
+                    .getSingleResult();
+            other.execute("DELETE FROM invoice WHERE NOT paid");
+            return catchThrowable(() -> locked.call(customer, customer::due));
+        });
+        assertThat(other.queryForList("SELECT id FROM invoice", Long.class)).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE FROM customer", "UPDATE customer SET modified = now()"})
+    void noUpdateIsLostUnderAPolicy(String change) {
+        other.execute(
+                "ALTER TABLE customer ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON customer USING (tenant = current_setting('app.tenant', true))");
+        Supplier<Customer> deposit = () -> {
+            jdbc.execute("SET LOCAL app.tenant = ours");
+            find().balance++;
+            return find();
+        };
+        inRequest(() -> {
+            Customer customer = unlocked.call(null, deposit);
+            other.execute(change);
+            return assertThatThrownBy(() -> locked.call(customer, deposit))
+                    .isInstanceOf(OptimisticLockingFailureException.class);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"amount = 7, 7", "units = 7, 10", "product_id = 2, 10", "units = 1, 11"})
+    void aRowThatAnUnmappedColumnHidesIsSavedOnlyIfItIsCurrent(String change, int amount) {
+        other.execute("UPDATE invoice SET units = 1");
+        inRequest(() -> {
+            Invoice invoice = entities.find(Invoice.class, 1L);
+            other.execute("UPDATE invoice SET hidden = true, " + change);
+            return catchThrowable(() -> locked.call(null, () -> invoice.amount++));
+        });
+        assertThat(other.queryForList("SELECT amount FROM invoice WHERE id = 1 AND " + change, Integer.class))
+                .containsExactly(amount);
+    }
+
+    @Test
+    void noUpdateIsLostInARowThatCannotBeReadById() {
+        inRequest(() -> {
+            Product product = entities.find(Product.class, 1L);
+            other.execute("UPDATE product SET successor_id = 99");
+            return assertThatThrownBy(() -> locked.call(null, () -> product.price++))
+                    .hasMessageContaining("can't be read by id");
+        });
+    }
+
+    @Test
+    void noUpdateIsLostInACollectionOfAHiddenRow() {
+        other.execute("UPDATE customer SET deleted = true");
+        inRequest(() -> {
+            Customer customer = (Customer) entities.createNativeQuery("SELECT * FROM customer", Customer.class)
+                    .getSingleResult();
+            Hibernate.initialize(customer.tags);
+            other.execute("INSERT INTO tag VALUES (1, 'theirs')");
+            return assertThatThrownBy(() -> locked.call(customer, () -> customer.tags.add("ours")))
+                    .isInstanceOf(OptimisticLockingFailureException.class);
+        });
+    }
+
+    @Test
+    void aSoftlyDeletedRowIsRestored() {
+        assertSameWithoutLock(service -> {
+            other.execute("UPDATE customer SET deleted = true, modified = 'epoch'");
+            Customer customer = (Customer) entities.createNativeQuery("SELECT * FROM customer", Customer.class)
+                    .getSingleResult();
+            return service.call(customer, () -> customer.deleted = false);
+        });
+    }
+
+    @Test
+    void aClaimOnOneThreadMaySetSeveralColumns() {
+        Customer customer = find();
+        bulk("update Customer set balance = balance + 1, status = 'claimed', modified = instant");
+        customer.status = "done";
+        save(customer);
+        assertThat(find().status).isEqualTo("done");
     }
 
     @ParameterizedTest
@@ -318,7 +432,7 @@ class JpaEvidenceTest extends BillingTest {
     @ValueSource(
             strings = {
                 "update Customer c set c.status = 'claimed' where c.id = 1 and c.status = 'new'",
-                "update Customer set balance = balance + 1, status = concat('claimed, ', tenant), modified = instant",
+                "update Customer set status = concat('claimed, ', tenant)",
                 "UPDATE public.\"customer\"\n  SET \"status\" = NULL\n WHERE id = 1",
                 "WITH due AS (SELECT id FROM customer FOR UPDATE SKIP LOCKED) UPDATE customer c SET status = 'claimed' FROM due WHERE c.id = due.id"
             })

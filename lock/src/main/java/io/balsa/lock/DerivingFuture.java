@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A future that can replace each stage whose function receives its value. */
+/** A future that can replace each stage whose function runs on its success. */
 abstract class DerivingFuture<T> extends CompletableFuture<T> {
     /** Returns what the caller gets in place of a new stage. */
     abstract <U> CompletableFuture<U> derived(CompletableFuture<U> stage);
@@ -46,6 +46,21 @@ abstract class DerivingFuture<T> extends CompletableFuture<T> {
     @Override
     public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
         return derived(super.thenAcceptAsync(action, executor));
+    }
+
+    @Override
+    public CompletableFuture<Void> thenRun(Runnable action) {
+        return derived(super.thenRun(action));
+    }
+
+    @Override
+    public CompletableFuture<Void> thenRunAsync(Runnable action) {
+        return thenRunAsync(action, defaultExecutor());
+    }
+
+    @Override
+    public CompletableFuture<Void> thenRunAsync(Runnable action, Executor executor) {
+        return derived(super.thenRunAsync(action, executor));
     }
 
     @Override

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>A timeout or cancellation of a dependent stage does not reach its source, and the JDK then skips the stage's function. So the stages
  * form a tree here. A stage is given up if it is complete before the grant, or if all that waited for it has given up: calls of {@code get},
- * and its own stages. A stage that nothing has waited for yet is still wanted.
+ * and its own stages. A stage that nothing has waited for yet is still wanted. So is one behind a function of the application if only
+ * {@code get} has timed out, because that skips no function.
  *
  * <p>A grant that is not wanted is released. That caller may only be polling, so the future stays incomplete for a while, and requests the
  * lock again if the caller returns. Thread-safe.
@@ -31,6 +32,8 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     private int hooks;
     private int waiters;
     private boolean hasTimedOut;
+    /** Whether the grant passes a function of the application on its way to this stage. */
+    private volatile boolean hasReceiver;
     /** What the application has in place of this stage, or null. */
     private LeaseFuture<?> standIn;
 
@@ -158,7 +161,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
         if (super.isDone()) {
             return false;
         }
-        if (waiters > 0 || (stages.isEmpty() && !hasTimedOut)) {
+        if (waiters > 0 || (stages.isEmpty() && (hasReceiver || !hasTimedOut))) {
             return true;
         }
         for (LeaseFuture<?> stage : stages) {
@@ -175,6 +178,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
         LeaseFuture<U> stage = new LeaseFuture<>(request);
         if (!request.isDelivered) {
             synchronized (request) {
+                stage.hasReceiver = hasReceiver;
                 stages.add(stage);
             }
             resume();
@@ -185,7 +189,11 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     /** The application gets a copy, so a timeout just after the delivery can't make the JDK skip the function that receives the lease. */
     @Override
     <U> CompletableFuture<U> derived(CompletableFuture<U> stage) {
-        if (request.root != this || !(stage instanceof LeaseFuture<U> receiver) || receiver.isComplete()) {
+        if (!(stage instanceof LeaseFuture<U> receiver)) {
+            return stage;
+        }
+        receiver.hasReceiver = true;
+        if (request.root != this || receiver.isComplete()) {
             return stage;
         }
         CompletableFuture<U> copy = receiver.copy();

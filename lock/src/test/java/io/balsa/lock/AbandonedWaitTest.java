@@ -72,7 +72,14 @@ class AbandonedWaitTest {
                         use("cancelled copy", true, future -> future.copy().cancel(true)),
                         use("fallback value", true, future -> work(future).complete("")),
                         use("get", true, AbandonedWaitTest::timeOut),
-                        use("get of a chain", true, future -> timeOut(work(future))),
+                        use("get of a copy", true, future -> timeOut(future.copy())),
+                        use("get with a fallback", true, future -> timeOut(future.exceptionally(failure -> null))),
+                        use("get of a chain", false, future -> timeOut(work(future))),
+                        use(
+                                "get of a long chain",
+                                false,
+                                future -> timeOut(work(future.copy()).copy())),
+                        use("get of thenRun", false, future -> timeOut(future.thenRun(() -> {}))),
                         use("interrupted get", true, future -> {
                             Thread.currentThread().interrupt();
                             assertThatThrownBy(future::get).isInstanceOf(InterruptedException.class);

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.logging.Log;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -29,6 +31,7 @@ import org.springframework.util.CustomizableThreadCreator;
  * and it may not wait for a scheduler of virtual threads at all. So this phase waits for those threads of such executors that hold a lock.
  */
 final class AwaitedJobs implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+    private static final Log LOG = Log.of(AwaitedJobs.class);
     private static final long POLL_MILLIS = 20;
 
     private final ConfigurableApplicationContext context;
@@ -74,7 +77,7 @@ final class AwaitedJobs implements SmartLifecycle, ApplicationListener<ContextCl
         }
         List<Grace> graces = new ArrayList<>();
         singletons(CustomizableThreadCreator.class)
-                .forEach((name, executor) -> graceOf(executor).ifPresent(grace -> {
+                .forEach((name, executor) -> graceOf(name, executor).ifPresent(grace -> {
                     graces.add(grace);
                     keepLocksOpenFor(name);
                 }));
@@ -104,6 +107,21 @@ final class AwaitedJobs implements SmartLifecycle, ApplicationListener<ContextCl
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** An executor that can't be inspected must not cost the jobs of the others their time. */
+    private Optional<Grace> graceOf(String name, CustomizableThreadCreator bean) {
+        try {
+            // The fields of a proxy are empty.
+            return graceOf(
+                    AopProxyUtils.getSingletonTarget(bean) instanceof CustomizableThreadCreator target ? target : bean);
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "the settings of executor '{}' can't be read, so its jobs that hold a lock are interrupted: {}",
+                    name,
+                    e.toString());
+            return Optional.empty();
         }
     }
 

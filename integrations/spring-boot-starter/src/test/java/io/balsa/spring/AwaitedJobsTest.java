@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -25,6 +26,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.CustomizableThreadCreator;
 
 /** A job that Spring would let finish at shutdown finishes under its lock. */
 @Tag("slow")
@@ -67,6 +69,11 @@ class AwaitedJobsTest extends OneNodeTest {
         var pool = kind.endsWith("scheduler") ? new ThreadPoolTaskScheduler() : new ThreadPoolTaskExecutor();
         pool.setWaitForTasksToCompleteOnShutdown(true);
         pool.setAwaitTerminationMillis(awaitMillis);
+        if (kind.startsWith("proxied")) {
+            ProxyFactory proxies = new ProxyFactory(pool);
+            proxies.setProxyTargetClass(true);
+            return (Executor) proxies.getProxy();
+        }
         return pool;
     }
 
@@ -79,6 +86,12 @@ class AwaitedJobsTest extends OneNodeTest {
                         "balsa.session.request-timeout=1m",
                         "spring.lifecycle.timeout-per-shutdown-phase=1h")
                 .withBean("jobs", Executor.class, () -> executor)
+                .withBean("unreadable", CustomizableThreadCreator.class, () -> new CustomizableThreadCreator() {
+                    @Override
+                    public String getThreadNamePrefix() {
+                        throw new UnsupportedOperationException();
+                    }
+                })
                 .withBean(Guarded.class);
     }
 
@@ -112,6 +125,7 @@ class AwaitedJobsTest extends OneNodeTest {
         "pool scheduler, true, leader",
         "pool scheduler, false, shedlock",
         "pool executor, true, lock",
+        "proxied executor, true, lock",
         "simple scheduler, false, leader",
         "simple executor, true, lock"
     })

@@ -23,7 +23,7 @@ public final class CurrentLock {
      * The lease of the innermost method with {@link BalsaLock} or {@link LeaderOnly} that the calling thread runs. Its token is larger
      * than the tokens of all earlier holders, so the protected resource can refuse those. Do not close the lease. It is closed when the
      * method ends. Continuations of a future and operators of a publisher may run on other threads: call this method before them, or use
-     * {@link ReactiveCurrentLock}. With several keys, it is the lease of the first in sorted order.
+     * {@link ReactiveCurrentLock}. With several keys, it is the lease of the first in sorted order, whose token is valid only for that key.
      *
      * @throws IllegalStateException if the thread is in no such method
      */
@@ -34,7 +34,7 @@ public final class CurrentLock {
                     "this thread has no lock: call lease() within a method with @BalsaLock or"
                             + " @LeaderOnly, on the same thread; the method must be called through its bean, not from the same object");
         }
-        return held.element().lease();
+        return held.element().leases().get(0);
     }
 
     /**

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 /** A lock or a leadership under which methods run. Thread-safe. */
 interface Held {
-    /** The lease of the first key. */
+    /** The lease that stands for all keys: if possible, one that is released with this call and not with its caller. */
     LockLease lease();
 
     /** The leases in the order of their keys. */

@@ -41,7 +41,7 @@ final class HeldLock implements Held, AutoCloseable {
 
     @Override
     public LockLease lease() {
-        return leases.get(0);
+        return acquired == null ? leases.get(0) : acquired.lease(keys.missing().get(0));
     }
 
     @Override

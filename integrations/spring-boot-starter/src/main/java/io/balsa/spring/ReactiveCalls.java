@@ -142,7 +142,7 @@ final class ReactiveCalls {
     /** The subscriber gets the terminal signal after the release, so that it finds the lock free, as after a blocking call. */
     private static Flux<Object> under(
             Permit permit, List<Held> outer, Flux<Object> work, Supplier<CompletableFuture<Void>> stopped) {
-        LockLease lease = permit.held().lease();
+        LockLease lease = permit.held().leases().get(0);
         Scope scope = new Scope(
                 Stream.concat(Stream.of(permit.held()), outer.stream()).toList());
         Registration loss =

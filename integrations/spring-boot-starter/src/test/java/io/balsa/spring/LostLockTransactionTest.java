@@ -70,6 +70,14 @@ class LostLockTransactionTest {
         @BalsaLock(value = "fenced", fence = "balsa_fence")
         public void fencedWithoutTransaction() {}
 
+        @BalsaLock(
+                keys = {"to", "from"},
+                fence = "balsa_fence")
+        @Transactional
+        public void transfer(Runnable body) {
+            body.run();
+        }
+
         @LeaderOnly("jobs")
         @Transactional
         public void asLeader(Runnable body) {
@@ -208,6 +216,19 @@ class LostLockTransactionTest {
         assertThatThrownBy(() -> account.fenced(LostLockTransactionTest::addOne))
                 .isInstanceOf(StaleTokenException.class);
         assertThatThrownBy(() -> account.asFencedLeader(LostLockTransactionTest::addOne))
+                .isInstanceOf(StaleTokenException.class);
+        assertThat(balance()).isEqualTo(100);
+    }
+
+    @Test
+    void theFenceGuardsEachKeyWithItsOwnToken() {
+        account.transfer(() -> assertThat(
+                        sql.queryForList("SELECT newest_token FROM balsa_fence ORDER BY resource_name", Long.class))
+                .containsExactly(
+                        CurrentLock.lease("from").token(),
+                        CurrentLock.lease("to").token()));
+        sql.update("UPDATE balsa_fence SET newest_token = ? WHERE resource_name = 'to'", Long.MAX_VALUE);
+        assertThatThrownBy(() -> account.transfer(LostLockTransactionTest::addOne))
                 .isInstanceOf(StaleTokenException.class);
         assertThat(balance()).isEqualTo(100);
     }

@@ -124,6 +124,19 @@ class SeveralKeysTest extends OneNodeTest {
         });
     }
 
+    /** The JPA checks ask that lease whether an update was made under a lock that has been released since. */
+    @Test
+    void theLeaseThatStandsForANestedCallIsReleasedWithIt() {
+        accounts.each(1, () -> {
+            Held nested = accounts.each(List.of(1, 2), () -> {
+                assertThat(CurrentLock.lease().key()).isEqualTo("account-1");
+                return CurrentLock.all().get(0);
+            });
+            assertThat(nested.lease().isValid()).isFalse();
+            return null;
+        });
+    }
+
     @Test
     void aTransactionKeepsAllKeysAndFailsIfAnyIsLost() {
         TransactionTemplate transaction = new TransactionTemplate(new NotedTransactions(() -> true));

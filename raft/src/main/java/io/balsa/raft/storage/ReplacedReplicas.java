@@ -180,7 +180,7 @@ public final class ReplacedReplicas {
             deleteIfPartial(latest, kept);
             long claimed = claimSpace(log);
             try {
-                vacate(latest, kept);
+                vacate(group, latest, kept);
                 copy(log, group, GroupLayout.logsOf(latest));
                 GroupFiles.copyEntry(host, latest, group);
                 if (content == Content.USED) {
@@ -210,11 +210,12 @@ public final class ReplacedReplicas {
         }
     }
 
-    private static void vacate(Path latest, Path kept) throws IOException {
+    private static void vacate(String group, Path latest, Path kept) throws IOException {
         Path earlier = latest.resolveSibling("earlier");
         if (Files.exists(kept) && (Files.exists(latest.resolve(USED_MARKER)) || !Files.exists(earlier))) {
             Path oldest = latest.resolveSibling("oldest");
-            boolean hasServed = Files.exists(earlier.resolve(kept.getFileName()).resolve(SERVED_MARKER));
+            boolean hasServed =
+                    Files.exists(GroupLayout.directoryOf(earlier, group).resolve(SERVED_MARKER));
             if (hasServed || (Files.exists(earlier) && !Files.exists(oldest))) {
                 moveOver(earlier, oldest);
             }

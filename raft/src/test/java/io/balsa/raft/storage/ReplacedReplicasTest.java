@@ -126,6 +126,15 @@ class ReplacedReplicasTest {
     }
 
     @Test
+    void aReplicaThatHasServedIsAlsoKeptUnderAnEscapedName() throws IOException {
+        replace("used served used");
+        Path earlier = host.resolve("replaced/group-a/earlier");
+        Files.move(earlier.resolve("group-a"), earlier.resolve("group-a+0"));
+        replace("used");
+        assertThat(host.resolve("replaced/group-a/oldest/group-a+0/number")).hasContent("2");
+    }
+
+    @Test
     void aFullDiskChangesNothingAndIsReportedAndRetriedWithBackoff() throws IOException {
         replace("used used");
         createReplica("used");

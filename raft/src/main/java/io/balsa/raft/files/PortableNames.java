@@ -36,11 +36,12 @@ public final class PortableNames {
             if (Files.exists(escaped) || isUnusable(plain, name + suffix)) {
                 return escaped;
             }
+            boolean mayCollide = (capitalsOf(name) != 0 || isReserved(plain)) && ignoresCase(directory);
+            // Only the listing shows whose file it is: that of another name may have been created just now.
+            return !mayCollide || (Files.exists(plain) && isListed(plain, name + suffix)) ? plain : escaped;
         } catch (IOException e) {
             throw new StorageException("can't list " + directory + ": " + e.getMessage(), e);
         }
-        boolean mayCollide = capitalsOf(name) != 0 || isReserved(plain);
-        return mayCollide && !Files.exists(plain) && ignoresCase(directory) ? escaped : plain;
     }
 
     /** The name that {@link #resolve} has put between a prefix and a suffix. */

@@ -1,10 +1,10 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLease;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.hibernate.engine.spi.SessionImplementor;
 
 /** The latest updates that one thread has run outside of a flush, in any session. They change rows behind its entities. Thread-safe. */
@@ -17,10 +17,17 @@ final class BulkUpdates {
     private final Deque<Run> runs = new ArrayDeque<>();
 
     /**
+     * @param bound the statement with the values of its parameters, if they are known
      * @param transaction from {@link RowWriters}, or null
      * @param lock under which it ran, or null
      */
-    record Run(String sql, long time, TransactionOutcome outcome, String transaction, LockLease lock) {}
+    record Run(
+            String sql,
+            AtomicReference<String> bound,
+            long time,
+            TransactionOutcome outcome,
+            String transaction,
+            Held lock) {}
 
     static BulkUpdates ofThread() {
         return ALL.getOrCreate(Thread.currentThread(), BulkUpdates::new);
@@ -35,15 +42,24 @@ final class BulkUpdates {
     void add(String statement, SessionImplementor session) {
         TransactionOutcome outcome = TransactionOutcome.current();
         Run last = runs.peekLast();
-        Held lock = CurrentLock.innermostLock();
-        add(new Run(
-                statement.substring(0, Math.min(statement.length(), MAX_LENGTH)),
+        String sql = shortened(statement);
+        Run run = new Run(
+                sql,
+                new AtomicReference<>(sql),
                 CLOCK.incrementAndGet(),
                 outcome,
                 last != null && last.outcome == outcome && !outcome.isCommitted
                         ? last.transaction
                         : RowWriters.currentTransaction(session),
-                lock == null ? null : lock.lease()));
+                CurrentLock.innermostLock());
+        add(run);
+        if (run.transaction != null && sql.contains("?")) {
+            BoundValues.ofNextStatement(session, text -> run.bound.set(shortened(text)));
+        }
+    }
+
+    private static String shortened(String sql) {
+        return sql.substring(0, Math.min(sql.length(), MAX_LENGTH));
     }
 
     private synchronized void add(Run run) {

@@ -86,7 +86,7 @@ final class DetachedEntities
             return persister;
         }
 
-        OwnUpdates ownUpdates(String lock) {
+        OwnUpdates ownUpdates(Held lock) {
             // An update of only some columns says nothing about the others.
             TransactionOutcome writtenIn =
                     write != null && EntityRefresh.updatesAllColumns(persister) ? write.outcome : null;
@@ -187,7 +187,7 @@ final class DetachedEntities
     }
 
     /** For a managed entity. If its read was not noted, all since its session began. */
-    static OwnUpdates ownUpdates(Object entity, SessionStatements session, String lock) {
+    static OwnUpdates ownUpdates(Object entity, SessionStatements session, Held lock) {
         Origin origin = originOf(entity);
         return origin == null
                 ? OwnUpdates.since(session.start(), BulkUpdates.ofThread(), null, lock, null)
@@ -324,7 +324,7 @@ final class DetachedEntities
                         || read.changesAt(i, before, session).stream()
                                 .anyMatch(change -> change.isNumber() && persister.getValue(entity, i) != null)
                         || current.differsAt(i, before, session))
-                .filter(i -> !origin.ownUpdates(lock.lease().key())
+                .filter(i -> !origin.ownUpdates(lock)
                         .explain(read, before, i, id, read.differsAt(i, current, session), session))
                 .boxed()
                 .toList();

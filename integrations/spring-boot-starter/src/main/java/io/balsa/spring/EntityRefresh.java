@@ -31,6 +31,7 @@ import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
+import org.hibernate.type.ComponentType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
@@ -58,7 +59,7 @@ final class EntityRefresh {
     private final Object entity;
     private final EntityEntry entry;
     private final EntityPersister persister;
-    private final String lock;
+    private final Held lock;
     private final SeenBy seenBy;
     private final Object[] currentState;
     private final Object[] loadedState;
@@ -81,7 +82,7 @@ final class EntityRefresh {
                 .filter(entity -> Hibernate.isInitialized(entity) && !(entity instanceof Map));
     }
 
-    EntityRefresh(SessionImplementor session, Object entity, String lock, SeenBy seenBy) {
+    EntityRefresh(SessionImplementor session, Object entity, Held lock, SeenBy seenBy) {
         this.session = session;
         this.context = session.getPersistenceContextInternal();
         this.values = new AttributeValues(session);
@@ -442,28 +443,42 @@ final class EntityRefresh {
 
     /** Before the write of an entity that the reader could not load. Its columns can still be compared, but its collections can't. */
     void checkUnreadableRow() {
-        if (isDeleted(new TableVisibility(session))) {
+        if (writesCollection() || isDeleted(new TableVisibility(session))) {
             throw stale(UNREADABLE);
         }
         // That has compared only the basic attributes.
         for (int i = 0; i < loadedState.length; i++) {
             Type type = persister.getPropertyTypes()[i];
             var mapping = persister.getAttributeMapping(i);
-            if (loadedState[i] instanceof PersistentCollection<?> old) {
-                if (old.wasInitialized()
-                        && (old.isDirty() || old != currentState[i])
-                        && !mapping.asPluralAttributeMapping()
-                                .getCollectionDescriptor()
-                                .isInverse()) {
-                    throw stale(UNREADABLE);
-                }
-            } else if ((type.isEntityType() || type.isComponentType())
+            if ((type.isEntityType() || type.isComponentType())
                     && persister.getPropertyUpdateability()[i]
                     && AttributeValues.isKnown(loadedState[i])) {
                 mapping.breakDownJdbcValues(
                         loadedState[i], (index, value, column) -> checkColumn(column, value), session);
             }
         }
+    }
+
+    /** Hibernate does not count an entity as dirty if an embeddable without columns was replaced. */
+    boolean writesCollection() {
+        return IntStream.range(0, loadedState.length)
+                .anyMatch(i -> writesCollection(persister.getPropertyTypes()[i], loadedState[i], currentState[i]));
+    }
+
+    private boolean writesCollection(Type type, Object loaded, Object current) {
+        if (type instanceof ComponentType embeddable && AttributeValues.isKnown(loaded)) {
+            Object[] before = embeddable.getPropertyValues(loaded);
+            Object[] after = embeddable.getPropertyValues(current);
+            return IntStream.range(0, embeddable.getSubtypes().length)
+                    .anyMatch(i -> writesCollection(embeddable.getSubtypes()[i], before[i], after[i]));
+        }
+        if (!(type instanceof CollectionType collection)
+                || !(loaded instanceof PersistentCollection<?> old)
+                || !old.wasInitialized()) {
+            return false;
+        }
+        var mapping = session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole());
+        return !mapping.isInverse() && (old.isDirty() || old != current);
     }
 
     private void checkColumn(SelectableMapping column, Object loaded) {
@@ -507,6 +522,6 @@ final class EntityRefresh {
     }
 
     RuntimeException stale(String cause) {
-        return StaleEntity.failure(entry.getEntityName(), id(), lock, cause);
+        return StaleEntity.failure(entry.getEntityName(), id(), lock.lease().key(), cause);
     }
 }

@@ -17,6 +17,10 @@ interface Held {
         return List.of(lease());
     }
 
+    default List<String> keys() {
+        return leases().stream().map(LockLease::key).toList();
+    }
+
     default Optional<LockLease> leaseOf(String key) {
         return leases().stream().filter(lease -> lease.key().equals(key)).findFirst();
     }

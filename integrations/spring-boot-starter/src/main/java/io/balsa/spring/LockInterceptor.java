@@ -125,7 +125,7 @@ final class LockInterceptor implements MethodInterceptor {
                 try (HeldLock lock = new HeldLock(keys, scope, scope::closeAsync, running)) {
                     CurrentLock.keepForTransaction(lock);
                     if (properties.refreshEntities()) {
-                        PersistenceContexts.lockAcquired(lock.lease(), call);
+                        PersistenceContexts.lockAcquired(lock, call);
                     }
                     return run(call, lock, work);
                 }

@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLease;
 import io.balsa.spring.BulkUpdates.Run;
 import io.balsa.spring.RowState.Change;
 import java.math.BigDecimal;
@@ -19,7 +18,7 @@ import org.hibernate.persister.entity.EntityPersister;
  *
  * <ul>
  *   <li>The row was last written by one of their transactions, in which each update of the table replaces that column, or adds exactly the
- *       difference. Then nothing of another writer is left in the column.
+ *       difference. A constant or parameter must also equal the stored value.
  *   <li>The change is not committed, so it is the current transaction's.
  * </ul>
  *
@@ -27,22 +26,24 @@ import org.hibernate.persister.entity.EntityPersister;
  * @param isOneThread whether this thread has also read the entity
  */
 record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn, boolean isOneThread) {
-    private static final String CONSTANT = "(?i)'\\w+'|\\d+|true|false|null";
+    /** A literal with its casts, which is safe to evaluate again. */
+    private static final String CONSTANT =
+            "(?i)(cast ?\\(|\\()*(E'(\\\\U\\w{8})*+'|-?[\\d.]+|true|false|null)(\\)|(::| as )[\\w. ]+(\\([\\d,]+\\))?)*";
 
     /**
      * The caller is this thread, and the one that has read the entity. Pooled threads also serve other holders, and a loop locks other rows, so an
      * update under a lock needs a further link to the caller.
      *
      * @param readUnder the lock under which the entity was read, or null
-     * @param key of the lock under which the entity is used
+     * @param usedUnder the lock under which the entity is used
      */
     static OwnUpdates since(
-            long readTime, BulkUpdates reader, Held readUnder, String key, TransactionOutcome writtenIn) {
+            long readTime, BulkUpdates reader, Held readUnder, Held usedUnder, TransactionOutcome writtenIn) {
         BulkUpdates here = BulkUpdates.ofThread();
-        BiPredicate<BulkUpdates, LockLease> isOwn = (thread, lock) -> lock == null
-                || (readUnder != null && lock == readUnder.lease())
+        BiPredicate<BulkUpdates, Held> isOwn = (thread, lock) -> lock == null
+                || (readUnder != null && lock.lease() == readUnder.lease())
                 || (thread == here && lock.isValid())
-                || (lock.key().equals(key) && (lock.isValid() || reader == here));
+                || (lock.keys().equals(usedUnder.keys()) && (lock.isValid() || reader == here));
         return new OwnUpdates(
                 Stream.of(reader, here)
                         .distinct()
@@ -100,11 +101,13 @@ record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn, boolean isOneThr
                                     && accountsFor(value.apply(run), change))
                     // Plain JDBC may have written the row, while these updates matched others.
                     && last.stream()
-                            .map(value)
+                            .map(run -> run.bound().get())
                             .distinct()
-                            .anyMatch(assigned -> !assigned.matches(CONSTANT)
-                                    || RowWriters.matches(
-                                            session, type, table, id, column + " IS NOT DISTINCT FROM " + assigned));
+                            .map(sql -> SqlText.withEscapedStrings(sql).assignedTo(column))
+                            .anyMatch(assigned -> assigned.matches(CONSTANT)
+                                    ? RowWriters.matches(
+                                            session, type, table, id, column + " IS NOT DISTINCT FROM " + assigned)
+                                    : last.stream().map(value).noneMatch(each -> each.contains("?")));
             boolean isOwn = isLastWriter
                     || (ofColumn.stream().anyMatch(run -> !run.outcome().isCommitted)
                             && read.isCommittedAt(attribute, id, session));

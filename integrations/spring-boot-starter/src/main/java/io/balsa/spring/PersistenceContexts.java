@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLease;
 import io.balsa.raft.logging.Log;
 import io.balsa.spring.EntityRefresh.SeenBy;
 import jakarta.persistence.EntityNotFoundException;
@@ -77,21 +76,21 @@ final class PersistenceContexts {
     }
 
     /** Refreshes, and prepares for a transaction that has begun before the lock. */
-    static void lockAcquired(LockLease lease, MethodInvocation call) {
+    static void lockAcquired(Held lock, MethodInvocation call) {
         sessions().forEach(session -> StaleWrites.of(session).detectSnapshot());
-        ((ProxyMethodInvocation) call).setUserAttribute(IN_DOUBT, refreshAll(lease, call));
+        ((ProxyMethodInvocation) call).setUserAttribute(IN_DOUBT, refreshAll(lock, call));
     }
 
     /** A transaction manager or an aspect may have made the settings that a read before the method's transaction lacked. */
-    static void retryInTransaction(LockLease lease, MethodInvocation call) {
+    static void retryInTransaction(Held lock, MethodInvocation call) {
         if (((ProxyMethodInvocation) call).getUserAttribute(IN_DOUBT) instanceof Set<?> types && !types.isEmpty()) {
-            warn(CallersTransaction.isActive() ? refreshAll(lease, call) : types);
+            warn(CallersTransaction.isActive() ? refreshAll(lock, call) : types);
         }
     }
 
     /** @throws org.springframework.dao.OptimisticLockingFailureException if an entity can't be refreshed without losing an update */
-    static void refresh(LockLease lease, MethodInvocation call) {
-        warn(refreshAll(lease, call));
+    static void refresh(Held lock, MethodInvocation call) {
+        warn(refreshAll(lock, call));
     }
 
     private static void warn(Set<?> types) {
@@ -100,14 +99,13 @@ final class PersistenceContexts {
     }
 
     /** @return the types of the entities that remain in doubt */
-    private static Set<String> refreshAll(LockLease lease, MethodInvocation call) {
+    private static Set<String> refreshAll(Held lock, MethodInvocation call) {
         Set<String> inDoubt = new HashSet<>();
-        sessions().forEach(session -> refresh(session, lease, call, inDoubt));
+        sessions().forEach(session -> refresh(session, lock, call, inDoubt));
         return inDoubt;
     }
 
-    private static void refresh(
-            SessionImplementor session, LockLease lease, MethodInvocation call, Set<String> inDoubt) {
+    private static void refresh(SessionImplementor session, Held lock, MethodInvocation call, Set<String> inDoubt) {
         List<Object> managed = EntityRefresh.managed(session, 0).toList();
         Set<Object> passed = identitySet();
         if (!managed.isEmpty()) {
@@ -122,12 +120,12 @@ final class PersistenceContexts {
         StaleWrites writes = StaleWrites.of(session);
         Set<Object> unrefreshed = identitySet();
         unrefreshed.addAll(managed);
-        writes.checkWhileHeld(lease, unrefreshed);
+        writes.checkWhileHeld(lock, unrefreshed);
         List<EntityRefresh> entities = new ArrayList<>();
         for (int i = 0; i < managed.size(); i++) {
             if (i >= ofCaller - MAX_RECENT || named.contains(managed.get(i))) {
                 entities.add(new EntityRefresh(
-                        session, managed.get(i), lease.key(), i < ofCaller ? SeenBy.CALLER : SeenBy.SECURITY));
+                        session, managed.get(i), lock, i < ofCaller ? SeenBy.CALLER : SeenBy.SECURITY));
             }
         }
         // A locking read may have returned a newer row than the transaction's snapshot has.

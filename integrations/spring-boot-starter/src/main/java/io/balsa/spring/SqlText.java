@@ -2,11 +2,13 @@ package io.balsa.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,15 @@ record SqlText(String sql) {
 
     SqlText {
         sql = SPACE.matcher(unquoted(sql)).replaceAll(" ").strip();
+    }
+
+    /** Writes each character of a string as an escape of PostgreSQL, so that none is removed or taken for SQL. */
+    static SqlText withEscapedStrings(String sql) {
+        return new SqlText(pattern("'((?:[^']++|'')*+)'").matcher(sql).replaceAll(string -> string.group(1)
+                .replace("''", "'")
+                .codePoints()
+                .mapToObj(character -> "\\\\U" + HexFormat.of().toHexDigits(character))
+                .collect(Collectors.joining("", "E'", "'"))));
     }
 
     private static Pattern pattern(String regex) {

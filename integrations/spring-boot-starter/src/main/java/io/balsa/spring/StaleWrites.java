@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLease;
 import jakarta.persistence.OptimisticLockException;
 import java.sql.Connection;
 import java.util.ArrayDeque;
@@ -23,7 +22,7 @@ final class StaleWrites implements SessionEventListener {
     private static final long serialVersionUID = 1L;
 
     private final transient SessionImplementor session;
-    private final transient Deque<LockLease> leases = new ArrayDeque<>();
+    private final transient Deque<Held> locks = new ArrayDeque<>();
     // Each query may start a flush that writes nothing, so a change stays pending.
     private final transient IdentityHashMap<Object, EntityRefresh> checked = new IdentityHashMap<>();
     private final transient Set<Object> checkedCollections = PersistenceContexts.identitySet();
@@ -65,16 +64,16 @@ final class StaleWrites implements SessionEventListener {
         return unseen;
     }
 
-    void checkWhileHeld(LockLease lease, Set<Object> entities) {
+    void checkWhileHeld(Held lock, Set<Object> entities) {
         dropReleased();
-        leases.push(lease);
+        locks.push(lock);
         unrefreshed = entities;
         unseen.clear();
     }
 
     private void dropReleased() {
-        while (!leases.isEmpty() && !leases.element().isValid()) {
-            leases.pop();
+        while (!locks.isEmpty() && !locks.element().lease().isValid()) {
+            locks.pop();
         }
     }
 
@@ -100,7 +99,7 @@ final class StaleWrites implements SessionEventListener {
     @Override
     public void flushStart() {
         dropReleased();
-        if (leases.isEmpty() || (!readsSnapshot && unrefreshed.isEmpty())) {
+        if (locks.isEmpty() || (!readsSnapshot && unrefreshed.isEmpty())) {
             return;
         }
         try {
@@ -145,11 +144,10 @@ final class StaleWrites implements SessionEventListener {
                         true);
         return EntityRefresh.managed(session, 0)
                 .filter(this::mayBeStale)
-                .map(entity ->
-                        new EntityRefresh(session, entity, leases.element().key(), EntityRefresh.SeenBy.METHOD))
-                .filter(each ->
-                        (each.awaitsUpdate() && !each.isWritten() && each.differsFrom(checked.put(each.entity(), each)))
-                                || owners.contains(each.entity()))
+                .map(entity -> new EntityRefresh(session, entity, locks.element(), EntityRefresh.SeenBy.METHOD))
+                .filter(each -> (((each.awaitsUpdate() && !each.isWritten()) || each.writesCollection())
+                                && each.differsFrom(checked.put(each.entity(), each)))
+                        || owners.contains(each.entity()))
                 .toList();
     }
 }

@@ -66,11 +66,11 @@ final class TransactionAdvice implements MethodInterceptor {
             }
             if (properties.refreshEntities()) {
                 // The fence may have waited for the commit of a previous holder.
-                PersistenceContexts.refresh(own.lease(), call);
+                PersistenceContexts.refresh(own, call);
             }
         } else if (properties.refreshEntities() && guard instanceof LockGuard) {
             held.ifPresent(lock -> {
-                PersistenceContexts.retryInTransaction(lock.lease(), call);
+                PersistenceContexts.retryInTransaction(lock, call);
                 DetachedEntities.confirm(call.getArguments(), lock);
             });
         }

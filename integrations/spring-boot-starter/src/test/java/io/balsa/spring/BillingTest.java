@@ -98,6 +98,7 @@ abstract class BillingTest extends OneNodeTest {
         int amount;
 
         Stock stock;
+        Packaging packaging;
         boolean paid;
         boolean deleted;
 
@@ -123,6 +124,13 @@ abstract class BillingTest extends OneNodeTest {
     }
 
     @Embeddable
+    static class Packaging {
+        @ElementCollection
+        @CollectionTable(name = "label")
+        List<String> labels = new ArrayList<>();
+    }
+
+    @Embeddable
     static class Stock {
         Integer units;
         Integer reserved;
@@ -142,6 +150,12 @@ abstract class BillingTest extends OneNodeTest {
     }
 
     public static class Locked extends Unlocked {
+        @BalsaLock(keys = "customer-#{#p0}", ttl = "2m", waitAtMost = "1m")
+        @Transactional
+        public <T> T underKeys(List<Integer> ids, Supplier<T> body) {
+            return body.get();
+        }
+
         @BalsaLock(value = "other", ttl = "2m", waitAtMost = "1m")
         public <T> T underOtherKey(Supplier<T> body) {
             return body.get();
@@ -250,6 +264,7 @@ abstract class BillingTest extends OneNodeTest {
                     deleted bool DEFAULT false, tenant text DEFAULT 'ours', hidden bool DEFAULT false, units int, reserved int);
                 CREATE TABLE product AS SELECT id, id AS price, 0 AS units, NULL::bytea AS image, NULL::bigint AS successor_id, 0 AS reserved
                     FROM generate_series(1, 3) id;
+                CREATE TABLE label (invoice_id bigint, labels text);
                 CREATE TABLE wish (customer_id bigint, wishes_id bigint);
                 CREATE TABLE tag (customer_id bigint, tags text)"""
                         .formatted(schema));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import jakarta.persistence.criteria.CriteriaQuery;
 import jakarta.persistence.criteria.Join;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -318,6 +319,66 @@ class JpaEvidenceTest extends BillingTest {
             return assertThatThrownBy(() -> locked.call(customer, () -> customer.tags.add("ours")))
                     .isInstanceOf(OptimisticLockingFailureException.class);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"add", "replace", "remove"})
+    void noUpdateIsLostInAnEmbeddedCollectionOfAnUnreadableRow(String write) {
+        other.execute("INSERT INTO label VALUES (1, 'a')");
+        inRequest(() -> {
+            Invoice invoice = entities.find(Invoice.class, 1L);
+            Hibernate.initialize(invoice.packaging.labels);
+            other.execute("UPDATE invoice SET hidden = true; INSERT INTO label VALUES (1, 'theirs')");
+            locked.call(null, () -> invoice.amount++);
+            return assertThatThrownBy(() -> locked.call(null, () -> {
+                        switch (write) {
+                            case "add" -> invoice.packaging.labels.add("ours");
+                            case "replace" -> invoice.packaging = new Packaging();
+                            default -> invoice.packaging = null;
+                        }
+                        return null;
+                    }))
+                    .hasMessageContaining("can't be read by id");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"?1", "lower(?1)"})
+    void noUpdateIsLostToJdbcBesideABoundClaimOfAnotherRow(String value) {
+        Customer customer = find();
+        other.execute("UPDATE customer SET status = 'cancelled'; INSERT INTO customer VALUES (2, 0, 'new')");
+        unlocked.call(
+                null,
+                () -> bulkWith("update Customer set status = " + value + " where id = 2", "claimed")
+                        + jdbc.update("UPDATE customer SET balance = 0"));
+        customer.status = "done";
+        assertRejected(customer);
+    }
+
+    @Test
+    void aClaimMayBindValuesOfSeveralTypes() {
+        for (String status : new String[] {null, "", "it's  [\"é\"],\n status = ? /* \\ */"}) {
+            Customer customer = find();
+            unlocked.call(
+                    null, () -> entities.createQuery("update Customer set status = ?1, balance = ?2, modified = ?3")
+                            .setParameter(1, status)
+                            .setParameter(2, -5)
+                            .setParameter(3, Instant.ofEpochSecond(1, 123_456_789))
+                            .executeUpdate());
+            save(customer);
+            assertThat(find().status).isEqualTo("new");
+        }
+    }
+
+    @Test
+    void aClaimCountsOnlyUnderAllTheSameKeys() {
+        Customer first = find();
+        locked.underKeys(List.of(1, 2), () -> setBalance(1));
+        locked.underKeys(List.of(2, 1), () -> entities.merge(first));
+        Customer second = find();
+        locked.underKeys(List.of(1, 2), () -> setBalance(2));
+        assertThatThrownBy(() -> locked.underKeys(List.of(1, 3), () -> entities.merge(second)))
+                .hasMessageContaining("newer 'balance'");
     }
 
     @Test

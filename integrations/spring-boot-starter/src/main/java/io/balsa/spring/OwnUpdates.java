@@ -26,9 +26,11 @@ import org.hibernate.persister.entity.EntityPersister;
  * @param isOneThread whether this thread has also read the entity
  */
 record OwnUpdates(List<Run> runs, TransactionOutcome writtenIn, boolean isOneThread) {
-    /** A literal with its casts, which is safe to evaluate again. */
-    private static final String CONSTANT =
-            "(?i)(cast ?\\(|\\()*(E'(\\\\U\\w{8})*+'|-?[\\d.]+|true|false|null)(\\)|(::| as )[\\w. ]+(\\([\\d,]+\\))?)*";
+    private static final String TYPE = "[\\w.]+( precision| varying)?(\\([\\d,]+\\))?( with(out)? time zone)?";
+
+    /** A literal with its casts, and nothing else. It is evaluated again, and may come from a user's text if the statement was cut off inside a string. */
+    static final String CONSTANT =
+            "(?i)(cast ?\\(|\\()*(E'(\\\\U\\w{8})*+'|-?[\\d.]+|true|false|null)(\\)|(::| as )" + TYPE + ")*";
 
     /**
      * The caller is this thread, and the one that has read the entity. Pooled threads also serve other holders, and a loop locks other rows, so an

@@ -6,6 +6,7 @@ import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
+import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.session.LockId;
 import io.balsa.statemachine.session.Registration;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     private final List<String> keys;
     private final LockTimes times;
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos = SystemClock.INSTANCE.nanoTime();
     private final List<ScopedLease> leases = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -94,7 +95,9 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     }
 
     private Duration waitLeft() {
-        return leases.isEmpty() ? times.maxWait() : LockFutures.left(times.maxWait(), System.nanoTime() - beganNanos);
+        return leases.isEmpty()
+                ? times.maxWait()
+                : LockFutures.left(times.maxWait(), SystemClock.INSTANCE.nanoTime() - beganNanos);
     }
 
     private void add(LockLease lease) {

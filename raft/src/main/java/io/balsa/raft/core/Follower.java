@@ -31,6 +31,7 @@ final class Follower {
                 request.matchIndex(),
                 log.persistedIndex());
         follow(request.from());
+        boolean needsResponse = !isOnlyCommitNotice(request);
         round = Math.max(round, request.round());
         if (!log.contains(request.prevLogIndex(), request.prevLogTerm())) {
             reject(request);
@@ -41,11 +42,22 @@ final class Follower {
                 verifiedIndex, request.prevLogIndex() + request.entries().size());
         log.commitTo(Math.max(log.commitIndex(), Math.min(request.leaderCommit(), verifiedIndex)));
         log.release(Long.MAX_VALUE);
+        if (!needsResponse) {
+            return;
+        }
         if (request.entries().isEmpty() || verifiedIndex <= log.persistedIndex()) {
             acknowledge();
         } else {
             acknowledgementDue = true;
         }
+    }
+
+    /** Whether a request brings nothing but a commit. A heartbeat begins a new round, so it always gets its response. */
+    private boolean isOnlyCommitNotice(Message.AppendEntries request) {
+        return request.entries().isEmpty()
+                && request.round() == round
+                && request.prevLogIndex() <= verifiedIndex
+                && request.leaderCommit() > server.log.commitIndex();
     }
 
     /** Acknowledges entries that have become durable. */

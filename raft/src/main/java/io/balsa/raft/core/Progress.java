@@ -38,6 +38,9 @@ final class Progress {
     private long sentMillis;
     private long lastHeardMillis;
     private long snapshotIndex;
+    /** Whether reads wait at the follower for further commits. */
+    private boolean awaitsCommits;
+
     /** When the first commit happened of which the follower has not been told; {@link #NEVER} if it knows of all. */
     private long untoldSinceMillis = NEVER;
     /**
@@ -138,9 +141,20 @@ final class Progress {
      * a heartbeat. {@link Long#MAX_VALUE} if the follower knows of all commits, or lacks entries that will tell it.
      */
     long millisUntilCommitIsTold(long lastLogIndex, long delayMillis, long nowMillis) {
-        return untoldSinceMillis != NEVER && mode == Mode.REPLICATE && nextIndex > lastLogIndex
-                ? untoldSinceMillis + delayMillis - nowMillis
-                : Long.MAX_VALUE;
+        return lacksNotice(lastLogIndex) ? untoldSinceMillis + delayMillis - nowMillis : Long.MAX_VALUE;
+    }
+
+    void setAwaitsCommits(boolean awaits) {
+        awaitsCommits = awaits;
+    }
+
+    /** Whether the follower waits for a commit that no entries are about to announce. */
+    boolean awaitsNotice(long lastLogIndex) {
+        return awaitsCommits && lacksNotice(lastLogIndex);
+    }
+
+    private boolean lacksNotice(long lastLogIndex) {
+        return untoldSinceMillis != NEVER && mode == Mode.REPLICATE && nextIndex > lastLogIndex;
     }
 
     /** Whether a snapshot may be sent now. Messages that are still in flight do not matter: the snapshot replaces them. */

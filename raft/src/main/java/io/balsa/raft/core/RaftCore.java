@@ -148,6 +148,16 @@ public final class RaftCore {
         server.noticeDelayMillis = Math.max(MIN_NOTICE_DELAY_MILLIS, millis);
     }
 
+    /**
+     * Tells a leader whether reads wait at a follower, such as watches. That follower gets each commit announced at once, unless {@link #delayCommitNotices} has
+     * raised the delay. Has no effect in other roles, and lasts until the end of the term.
+     */
+    public void setAwaitsCommits(NodeId peer, boolean awaits) {
+        if (server.isLeader()) {
+            replication.setAwaitsCommits(peer, awaits);
+        }
+    }
+
     /** The leader's state of every other member, ordered by name. Empty in every other role. */
     public List<MemberProgress> progress() {
         return server.isLeader() ? replication.progress() : List.of();

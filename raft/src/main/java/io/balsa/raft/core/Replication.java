@@ -160,6 +160,20 @@ final class Replication {
             send(peer, progress, entries);
             progress.sent(entries.get(entries.size() - 1).index(), Entries.sizeOf(entries), server.nowMillis);
         }
+        // A busy host has raised the delay, since it can't afford a message per commit.
+        if (progress.awaitsNotice(server.log.lastIndex())
+                && server.noticeDelayMillis == RaftCore.MIN_NOTICE_DELAY_MILLIS) {
+            send(peer, progress, List.of());
+        }
+    }
+
+    /** See {@link RaftCore#setAwaitsCommits}. */
+    void setAwaitsCommits(NodeId peer, boolean awaits) {
+        Progress progress = followers.get(peer);
+        if (progress != null) {
+            progress.setAwaitsCommits(awaits);
+            answered |= progress.awaitsNotice(server.log.lastIndex());
+        }
     }
 
     /**
@@ -406,7 +420,7 @@ final class Replication {
 
     /**
      * How long until the next heartbeat is due. It is sent early if a follower would otherwise learn of a commit only from
-     * it: clients of that follower may be waiting for the change.
+     * it, which would leave its state stale.
      */
     private long millisUntilHeartbeat() {
         long next = roundBeganMillis + server.options.heartbeatMillis() - server.nowMillis;

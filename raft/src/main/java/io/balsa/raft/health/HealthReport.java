@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * @param validation a command that the leader's validator has delayed
  * @param validatesFaster whether this follower was much faster at the last such command
  * @param warmupNanos see {@link LeaderWarmup}; 0 from a version that does not send it
+ * @param awaitsCommits whether reads wait at this follower, or have waited since its last report
  */
 public record HealthReport(
         long appliedIndex,
@@ -40,7 +41,8 @@ public record HealthReport(
         List<Health.Finding> findings,
         ValidatorProbe.Sample validation,
         boolean validatesFaster,
-        long warmupNanos) {
+        long warmupNanos,
+        boolean awaitsCommits) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
 
@@ -106,6 +108,7 @@ public record HealthReport(
             out.writeLong(validation.nanos());
             out.writeBoolean(validatesFaster);
             out.writeLong(warmupNanos);
+            out.writeBoolean(awaitsCommits);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -128,7 +131,8 @@ public record HealthReport(
                             readFindings(in),
                             new ValidatorProbe.Sample(in.readLong(), in.readLong()),
                             in.readBoolean(),
-                            in.available() == 0 ? 0 : in.readLong()));
+                            in.available() == 0 ? 0 : in.readLong(),
+                            in.available() > 0 && in.readBoolean()));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

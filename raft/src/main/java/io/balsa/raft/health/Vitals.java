@@ -379,7 +379,8 @@ public final class Vitals {
     }
 
     /** This member's figures, with the given findings. */
-    public HealthReport report(long appliedIndex, boolean hasResigned, List<Health.Finding> findings) {
+    public HealthReport report(
+            long appliedIndex, boolean hasResigned, boolean awaitsCommits, List<Health.Finding> findings) {
         Measured now = measured;
         long callNanos = stateCallNanos();
         return new HealthReport(
@@ -393,7 +394,8 @@ public final class Vitals {
                 findings,
                 validation,
                 activities.probe().wasFaster() && activities.nanosIn(Part.VALIDATOR) < PERIOD_NANOS,
-                warmup.nanos());
+                warmup.nanos(),
+                awaitsCommits);
     }
 
     private static String inWords(long nanos) {

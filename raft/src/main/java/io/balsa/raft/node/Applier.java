@@ -94,6 +94,9 @@ final class Applier implements Task {
     /** How many reads wait for their index or their turn, or are parked. */
     private volatile int waitingReads;
 
+    /** Whether a read has waited since {@link #takeReadsHaveWaited}. */
+    private volatile boolean readsHaveWaited;
+
     private volatile Runnable onApplied = () -> {};
 
     /** The rest of a batch. */
@@ -233,13 +236,32 @@ final class Applier implements Task {
             read.abandon("its query failed: " + failure);
             throw failure;
         } finally {
-            waitingReads = reads.size();
+            countWaitingReads();
             boolean isAwaited = gate.leave();
             if (isAwaited || isParked) {
                 // The applier also ends parked reads when their time is over.
                 wakeup.signal();
             }
         }
+    }
+
+    private void countWaitingReads() {
+        waitingReads = reads.size();
+        if (waitingReads > 0 && !readsHaveWaited) {
+            readsHaveWaited = true;
+            driver.signal();
+        }
+    }
+
+    boolean readsHaveWaited() {
+        return readsHaveWaited;
+    }
+
+    /** Whether a read waits, or has waited since the last call. By the driver only. */
+    boolean takeReadsHaveWaited() {
+        boolean haveWaited = readsHaveWaited;
+        readsHaveWaited = false;
+        return haveWaited || waitingReads > 0;
     }
 
     /** Ends a read whose client wants no more answers. From any thread. */
@@ -318,7 +340,7 @@ final class Applier implements Task {
         } finally {
             // After a failure the state may be half changed.
             hasEnded |= hasFailed;
-            waitingReads = reads.size();
+            countWaitingReads();
             gate.leave();
         }
     }

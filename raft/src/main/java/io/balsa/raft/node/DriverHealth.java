@@ -69,6 +69,9 @@ final class DriverHealth {
     /** Whether the followers were last told of any finding. */
     private boolean hasSentFindings;
 
+    /** What this follower has last reported as {@link HealthReport#awaitsCommits}. */
+    private boolean awaitsCommits;
+
     private boolean waitsForFollower;
     private boolean hasCopied;
     private boolean isSecondCopy;
@@ -119,6 +122,9 @@ final class DriverHealth {
     void step() {
         observe();
         ledNanos = core.leader().isPresent() ? time.awakeNanos() : ledNanos;
+        if (!awaitsCommits && applier.readsHaveWaited() && core.role() == Role.FOLLOWER) {
+            core.leader().ifPresent(this::reportTo);
+        }
         long elapsedNanos = time.tickedNanos() - periodNanos;
         if (elapsedNanos < Vitals.PERIOD_NANOS) {
             return;
@@ -220,6 +226,7 @@ final class DriverHealth {
     void received(NodeId from, HealthReport report) {
         if (core.role() == Role.LEADER) {
             followers.received(from, report);
+            core.setAwaitsCommits(from, report.awaitsCommits());
             ofOthers = followers.findings();
         } else if (core.leader().equals(Optional.of(from))) {
             ofLeader = Optional.of(report);
@@ -228,11 +235,16 @@ final class DriverHealth {
             ofOthers = report.findings().stream()
                     .filter(finding -> !finding.member().equals(self))
                     .toList();
-            transport.sendReport(
-                    from,
-                    vitals.report(applier.lastApplied(), hasResigned(), vitals.findings())
-                            .encode());
+            reportTo(from);
         }
+    }
+
+    private void reportTo(NodeId leader) {
+        awaitsCommits = applier.takeReadsHaveWaited();
+        transport.sendReport(
+                leader,
+                vitals.report(applier.lastApplied(), hasResigned(), awaitsCommits, vitals.findings())
+                        .encode());
     }
 
     private void probeValidator(ValidatorProbe.Sample sample) {
@@ -307,6 +319,6 @@ final class DriverHealth {
     HealthReport report() {
         List<Health.Finding> findings = vitals.findings();
         findings.addAll(ofOthers);
-        return vitals.report(applier.lastApplied(), false, findings);
+        return vitals.report(applier.lastApplied(), false, false, findings);
     }
 }

@@ -66,6 +66,35 @@ class HeartbeatsTest {
         assertCommitIsAnnouncedAfter(OPTIONS.heartbeatMillis());
     }
 
+    @ParameterizedTest(name = "awaits: {0}, delay of {1} ms")
+    @CsvSource({"true, 0, 0", "false, 0, 1", "true, 7, 1"})
+    void onlyAFollowerThatAwaitsCommitsLearnsOfOneAtOnceUnlessTheHostIsBusy(
+            boolean awaits, long delayMillis, long lag) {
+        RaftCore leader = cluster.server("n1").core();
+        leader.delayCommitNotices(delayMillis);
+        leader.setAwaitsCommits(NodeId.of("n2"), awaits);
+        cluster.propose("n1", "a");
+        cluster.settle();
+
+        assertThat(cluster.server("n2").core().commitIndex()).isEqualTo(leader.commitIndex() - lag);
+        assertThat(cluster.server("n3").core().commitIndex()).isEqualTo(leader.commitIndex() - 1);
+    }
+
+    @Test
+    void aNoticeGetsNoResponseButAHeartbeatWithACommitDoes() {
+        cluster.propose("n1", "a");
+        cluster.settle();
+        cluster.server("n1").core().setAwaitsCommits(NodeId.of("n2"), true);
+        cluster.tick("n1", 1);
+        assertThat(heartbeats()).isOne();
+        cluster.deliver(HeartbeatsTest::isHeartbeat);
+        assertThat(cluster.inFlight()).isEmpty();
+
+        cluster.tick("n1", 1);
+        cluster.deliver(HeartbeatsTest::isHeartbeat);
+        assertThat(cluster.inFlight()).hasSize(2).hasOnlyElementsOfType(Message.AppendEntriesAccepted.class);
+    }
+
     private void assertCommitIsAnnouncedAfter(long millis) {
         cluster.propose("n1", "a");
         cluster.settle();

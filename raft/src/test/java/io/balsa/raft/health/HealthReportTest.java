@@ -8,6 +8,7 @@ import io.balsa.raft.port.MemberMessages;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,8 @@ class HealthReportTest {
     private static final HealthReport REPORT = with(List.of(Part.LOG.finding(N1, true, "hangs")));
 
     private static HealthReport with(List<Health.Finding> findings) {
-        return new HealthReport(7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true, 4);
+        return new HealthReport(
+                7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true, 4, true);
     }
 
     @Test
@@ -36,10 +38,11 @@ class HealthReportTest {
     @Test
     void everyTruncationIsRejectedAndNoChangedByteThrowsOrReachesATerminal() {
         byte[] bytes = REPORT.encode();
+        // A report may end before each field that was appended later.
+        Map<Integer, Long> warmupByLength = Map.of(bytes.length - 1 - Long.BYTES, 0L, bytes.length - 1, 4L);
         for (int at = 0; at < bytes.length; at++) {
-            // An earlier version's report ends before the warm-up.
             assertThat(HealthReport.decode(Arrays.copyOf(bytes, at)).map(HealthReport::warmupNanos))
-                    .isEqualTo(at == bytes.length - Long.BYTES ? Optional.of(0L) : Optional.empty());
+                    .isEqualTo(Optional.ofNullable(warmupByLength.get(at)));
             byte[] changed = bytes.clone();
             for (int value = 0; value < 256; value++) {
                 changed[at] = (byte) value;

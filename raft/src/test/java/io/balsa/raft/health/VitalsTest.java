@@ -28,7 +28,8 @@ class VitalsTest {
                 List.of(),
                 ValidatorProbe.Sample.NONE,
                 false,
-                0);
+                0,
+                false);
     }
 
     /** An entry arrives each millisecond for 10 s, and waits this long. */
@@ -85,12 +86,14 @@ class VitalsTest {
             vitals.state.observe(index, index, index * Vitals.PERIOD_NANOS);
             vitals.sample(
                     new Vitals.Period(Vitals.PERIOD_NANOS, false, false, false, false),
-                    List.of(follower.report(index, false, List.of())));
+                    List.of(follower.report(index, false, false, List.of())));
             ofFollower
                     .probe()
                     .compared(
                             followerMillis * MILLI,
-                            vitals.report(index, false, List.of()).validation().nanos());
+                            vitals.report(index, false, false, List.of())
+                                    .validation()
+                                    .nanos());
         }
         assertThat(vitals.isSlow()).isEqualTo(isSlow);
     }

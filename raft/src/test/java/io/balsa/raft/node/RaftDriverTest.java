@@ -12,6 +12,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -48,6 +49,7 @@ class RaftDriverTest {
     private final TestSnapshots snapshots = new TestSnapshots();
     private final TestMachine machine = new TestMachine();
     private final List<Message> sent = new ArrayList<>();
+    private final List<HealthReport> sentReports = new ArrayList<>();
     private final RequestTable table = new RequestTable(new Budget("requests", 1_000, 1 << 20));
     private long nowNanos = 12_345;
     /** What the core takes. */
@@ -258,6 +260,48 @@ class RaftDriverTest {
         assertThat(sent).noneMatch(isNotice);
         live(1);
         assertThat(sent).anyMatch(isNotice);
+    }
+
+    @Test
+    void aFollowerAsksForNoticesAsSoonAndAsLongAsAReadWaits() {
+        start(RaftOptions.DEFAULT, N1, N2, N3);
+        followAnother();
+        ReadRequest read = new ReadRequest(bytes("list"), 5, false, nowNanos + TimeUnit.HOURS.toNanos(1), table);
+        assertThat(table.admit(read, any -> applier.serve(read))).isNotDone();
+        settle();
+        assertThat(sentReports).extracting(HealthReport::awaitsCommits).containsExactly(true);
+
+        hearReport(false);
+        applier.forget(read);
+        settle();
+        hearReport(false);
+        hearReport(false);
+        assertThat(sentReports)
+                .extracting(HealthReport::awaitsCommits)
+                .startsWith(true, true)
+                .endsWith(false)
+                .hasSize(4);
+    }
+
+    @Test
+    void aLeaderAnnouncesItsLastCommitAsSoonAsAFollowerAsks() {
+        lead();
+        CompletableFuture<ClientResponse> result = propose("add a");
+        acknowledge();
+        assertThat(result).isCompleted();
+        Predicate<Message> isNotice =
+                message -> message instanceof Message.AppendEntries append && append.leaderCommit() == log.lastIndex();
+
+        hearReport(false);
+        assertThat(sent).noneMatch(isNotice);
+        hearReport(true);
+        assertThat(sent).filteredOn(isNotice).extracting(Message::to).containsExactly(N2);
+    }
+
+    private void hearReport(boolean awaitsCommits) {
+        Vitals other = new Vitals(N2, RaftOptions.DEFAULT.electionTimeout(), applier.activities(), List::of);
+        driver.report(N2, other.report(0, false, awaitsCommits, List.of()).encode());
+        settle();
     }
 
     @Test
@@ -934,6 +978,12 @@ class RaftDriverTest {
         public void send(Message message) {
             super.send(message);
             leaseIndexes.add(lease.readIndex());
+        }
+
+        @Override
+        public boolean sendReport(NodeId to, byte[] report) {
+            sentReports.add(HealthReport.decode(report).orElseThrow());
+            return false;
         }
     }
 

@@ -52,7 +52,8 @@ class PerfNodesTest {
                 List.of(),
                 ValidatorProbe.Sample.NONE,
                 false,
-                0);
+                0,
+                false);
         return new ClusterStatus(List.of(new ClusterStatus.Answer(
                 HostAndPort.parse(ADDRESS), Optional.of(status), Optional.empty(), "", false, Optional.of(report))));
     }

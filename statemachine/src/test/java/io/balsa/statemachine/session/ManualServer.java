@@ -2,7 +2,9 @@ package io.balsa.statemachine.session;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.proto.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ final class ManualServer implements Timer {
     private final ManualTimer time;
     private final List<CompletableFuture<ClientResponse>> sent = new ArrayList<>();
 
+    private final List<ReadConsistency> reads = new ArrayList<>();
     private Optional<ClientResponse> rejection = Optional.empty();
 
     ManualServer(ManualTimer time) {
@@ -26,6 +29,9 @@ final class ManualServer implements Timer {
                 .service("server:1", request -> {
                     CompletableFuture<ClientResponse> answer = new CompletableFuture<>();
                     sent.add(answer);
+                    if (request instanceof ClientRequest.Read read) {
+                        reads.add(read.consistency());
+                    }
                     rejection.ifPresent(answer::complete);
                     return answer;
                 })
@@ -38,6 +44,11 @@ final class ManualServer implements Timer {
     /** The requests so far, in their order. */
     List<CompletableFuture<ClientResponse>> sent() {
         return sent;
+    }
+
+    /** The consistency of each read so far. */
+    List<ReadConsistency> reads() {
+        return reads;
     }
 
     /** Responds to all requests, including later ones. */

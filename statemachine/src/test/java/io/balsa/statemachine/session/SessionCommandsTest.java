@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.client.ClientSession;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
@@ -185,6 +186,22 @@ class SessionCommandsTest {
         assertThatThrownBy(outcome::join)
                 .hasCauseInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("it is starting");
+    }
+
+    @Test
+    void aWaiterReadsByLeaseAndBelievesNoStateFromBeforeItsOwnRequest() {
+        CompletableFuture<Optional<LockGrant>> lock =
+                session.locks().acquireAsync(LockRequest.exclusive("lock", TTL).waiting(TTL));
+        server.answer(1, Result.newBuilder().setLockQueued(LockQueued.getDefaultInstance()));
+        Answer.Builder answer = Answer.newBuilder().setAwaitedLock(AwaitedLock.getDefaultInstance());
+
+        sent.get(2).complete(new ClientResponse.Answer(1, answer.build().toByteArray()));
+        assertThat(server.reads()).containsExactly(ReadConsistency.LEASE, ReadConsistency.LINEARIZABLE);
+
+        answer.getAwaitedLockBuilder().setGranted(true).setToken(9);
+        sent.get(3).complete(new ClientResponse.Answer(9, answer.build().toByteArray()));
+        assertThat(lock)
+                .isCompletedWithValueMatching(grant -> grant.orElseThrow().token() == 9);
     }
 
     @Test

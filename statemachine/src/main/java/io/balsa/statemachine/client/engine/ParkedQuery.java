@@ -84,6 +84,7 @@ public final class ParkedQuery {
     /** Its last turn in the queue of retries; null before the first failure. */
     private CompletableFuture<Void> retryTurn;
 
+    private ReadConsistency consistencyAtLeader = ReadConsistency.LINEARIZABLE;
     private boolean wantsLeader;
     private boolean isAtLeader;
     private boolean isIdleRequest;
@@ -104,6 +105,15 @@ public final class ParkedQuery {
         this.history = engine.history();
         this.startNanos = engine.runtime().nanoTime();
         this.unchangedNanos = startNanos;
+    }
+
+    /**
+     * Lets the leader park this query without a round of heartbeats. For a query that any state from the lowest index on can serve, such as one for the
+     * outcome of the caller's own command. The index of the response is checked, so nothing relies on the lease's clock. Call it before {@link #await}.
+     */
+    public ParkedQuery byLease() {
+        consistencyAtLeader = ReadConsistency.LEASE;
+        return this;
     }
 
     /**
@@ -199,7 +209,7 @@ public final class ParkedQuery {
         }
         isAtLeader = wantsLeader || engine.parked().avoidsFollowers();
         isIdleRequest = follower != null && engine.parked().areServersCurrent();
-        ReadConsistency consistency = isAtLeader ? ReadConsistency.LINEARIZABLE : ReadConsistency.SESSION;
+        ReadConsistency consistency = isAtLeader ? consistencyAtLeader : ReadConsistency.SESSION;
         // The leader has every index of its own log, and the generation in the query tells it of another log.
         long lowestIndex = isAtLeader ? 0 : minIndex;
         Duration timeout = Durations.atLeastOneMilli(
@@ -280,6 +290,11 @@ public final class ParkedQuery {
     }
 
     private void answered(ClientResponse.Answer response) {
+        if (consistencyAtLeader == ReadConsistency.LEASE && response.appliedIndex() < minIndex) {
+            consistencyAtLeader = ReadConsistency.LINEARIZABLE;
+            send();
+            return;
+        }
         Answer answer;
         try {
             answer = Wire.answer(response.answer(), what);

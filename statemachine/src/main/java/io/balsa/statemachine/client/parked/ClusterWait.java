@@ -186,7 +186,7 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
         }
         caller.execute(() -> {
             CompletableFuture<Optional<Answer>> parked =
-                    engine.parked().query(what, minIndex).await(query, poll, ChronoUnit.FOREVER.getDuration());
+                    newQuery(minIndex).await(query, poll, ChronoUnit.FOREVER.getDuration());
             cancelQuery = () -> {
                 if (!parked.isDone()) {
                     parked.cancel(false);
@@ -201,6 +201,10 @@ public abstract class ClusterWait<T> implements Dependents.Dependent {
                 }
             });
         });
+    }
+
+    ParkedQuery newQuery(long minIndex) {
+        return engine.parked().query(what, minIndex);
     }
 
     final void timeoutAfter(long delayNanos, Runnable action) {

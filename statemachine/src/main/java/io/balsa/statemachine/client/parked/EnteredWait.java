@@ -6,6 +6,7 @@ import io.balsa.statemachine.client.engine.Dependents;
 import io.balsa.statemachine.client.engine.Engine;
 import io.balsa.statemachine.client.engine.Operation;
 import io.balsa.statemachine.client.engine.Outcome;
+import io.balsa.statemachine.client.engine.ParkedQuery;
 import io.balsa.statemachine.client.engine.Retry;
 import io.balsa.statemachine.client.engine.SessionSuccession;
 import java.time.Duration;
@@ -90,6 +91,11 @@ abstract class EnteredWait<T> extends ClusterWait<T> implements SessionSuccessio
 
     /** What happens if the cluster has stored the request, and answers after the caller has given up. */
     abstract String lateAnswer();
+
+    @Override
+    final ParkedQuery newQuery(long enteredIndex) {
+        return super.newQuery(enteredIndex).byLease();
+    }
 
     @Override
     final void begin() {

@@ -39,6 +39,12 @@
       <artifactId>resilience4j-circuitbreaker</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Only for ServiceClients.fromFile: applications that use it also declare this. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Only for the registry in Redis: applications that use it also declare this. -->
     <dependency>
       <groupId>io.lettuce</groupId>

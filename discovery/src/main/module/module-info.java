@@ -4,13 +4,14 @@ module io.balsa.discovery {
     requires io.balsa.backends;
     requires org.slf4j;
     requires transitive io.balsa.statemachine;
-    // Only for ServiceClient and the registries in Redis, Consul and ZooKeeper: an application that uses one also requires
+    // Only for ServiceClient, configuration files and the registries in Redis, Consul and ZooKeeper: an application that uses one also requires
     // its library.
     requires static consul.client;
     requires static curator.client;
     requires static curator.framework;
     requires static io.github.resilience4j.circuitbreaker;
     requires static lettuce.core;
+    requires static org.snakeyaml.engine;
     requires static zookeeper;
 
     exports io.balsa.discovery;

@@ -1,8 +1,10 @@
 package io.balsa.cap;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Every {@code cap} option. {@code docs/cap.md} says what each of them means. */
 public enum CapKey {
@@ -47,7 +49,7 @@ public enum CapKey {
     DETECTION_INTERVAL("cap.partition_tolerance.partition_detection.interval", "duration, `10ms` to `1m`", "500ms"),
     DETECTION_TIMEOUT(
             "cap.partition_tolerance.partition_detection.timeout",
-            "duration, `1ms` to the interval, or to half of it with `gossip`",
+            "duration, `1ms` to `1m`; at most the interval with `ping`, and half of it with `gossip`",
             "200ms"),
     SUSPICION_THRESHOLD(
             "cap.partition_tolerance.partition_detection.suspicion_threshold", "whole number, 1 to 100", "2"),
@@ -94,6 +96,29 @@ public enum CapKey {
         return path;
     }
 
+    /** Other keys for the same option, in the sections {@code consistency} and {@code fault_tolerance}. */
+    public List<String> aliases() {
+        return switch (this) {
+            case LEVEL -> List.of("consistency.level");
+            case REPLICATION_FACTOR -> List.of("consistency.replication_factor", "fault_tolerance.replicas");
+            case WRITE_CONSISTENCY -> List.of("consistency.write_consistency");
+            case READ_CONSISTENCY -> List.of("consistency.read_consistency");
+            case DETECTION_INTERVAL -> List.of("fault_tolerance.failure_detection.heartbeat_interval");
+            case DETECTION_TIMEOUT -> List.of("fault_tolerance.failure_detection.timeout");
+            case SUSPICION_THRESHOLD -> List.of("fault_tolerance.failure_detection.suspicion_threshold");
+            case FAILURE_THRESHOLD -> List.of("fault_tolerance.failure_detection.failure_threshold");
+            case AUTO_RECOVERY -> List.of("fault_tolerance.recovery.auto_recovery");
+            case RECOVERY_TIMEOUT -> List.of("fault_tolerance.recovery.recovery_timeout");
+            case SYNCHRONIZATION_STRATEGY -> List.of("fault_tolerance.recovery.data_sync_strategy");
+            default -> List.of();
+        };
+    }
+
+    /** The path, then the aliases. */
+    Stream<String> spellings() {
+        return Stream.concat(Stream.of(path), aliases().stream());
+    }
+
     /** What kind of value it takes, in words. */
     public String type() {
         return type;
@@ -112,7 +137,9 @@ public enum CapKey {
     /** The option with a key, also one below a mapping. */
     static Optional<CapKey> at(String path) {
         return Arrays.stream(values())
-                .filter(key -> key.isMapping() ? path.startsWith(key.path + ".") : key.path.equals(path))
+                .filter(key -> key.isMapping()
+                        ? path.startsWith(key.path + ".")
+                        : key.spellings().anyMatch(path::equals))
                 .findFirst();
     }
 
@@ -123,8 +150,9 @@ public enum CapKey {
             section = section.substring(0, Math.max(0, section.lastIndexOf('.')));
             String prefix = section.isEmpty() ? "" : section + ".";
             String known = Arrays.stream(values())
-                    .filter(key -> key.path.startsWith(prefix))
-                    .map(key -> key.path.substring(prefix.length()).split("\\.", 2)[0])
+                    .flatMap(CapKey::spellings)
+                    .filter(path -> path.startsWith(prefix))
+                    .map(path -> path.substring(prefix.length()).split("\\.", 2)[0])
                     .distinct()
                     .collect(Collectors.joining(", "));
             if (!known.isEmpty()) {

@@ -46,8 +46,8 @@ public record CapOptions(
      * Reads options as a configuration file has them.
      *
      * @param texts by their whole keys, such as {@code cap.strategy}, or {@code cap.services.cache-} for the services whose names begin
-     *     with {@code cache-}; options that are left out have their usual values
-     * @throws CapOptionException if there is no such option, or its value is wrong; the message says what is possible
+     *     with {@code cache-}; options that are left out have their usual values. {@link CapKey#aliases} are accepted too
+     * @throws CapOptionException if there is no such option, its value is wrong, or its aliases disagree; the message says what is possible
      */
     public static CapOptions read(Map<String, String> texts) {
         CapValues values = new CapValues(texts);
@@ -67,7 +67,7 @@ public record CapOptions(
         ConsistencyLevel level = values.choice(CapKey.LEVEL, usual.level());
         if (strategy == CapStrategy.AP && level == ConsistencyLevel.STRONG) {
             throw new CapOptionException(
-                    CapKey.LEVEL.path(),
+                    values.pathOf(CapKey.LEVEL),
                     "'strong' is impossible with cap.strategy ap: a part that can't reach the others would answer with old values; use cp,"
                             + " or give a strategy to the services and maps that need it (cap.services, cap.maps)");
         }

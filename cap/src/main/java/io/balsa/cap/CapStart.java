@@ -1,5 +1,7 @@
 package io.balsa.cap;
 
+import io.balsa.cap.gossip.Copies;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -8,6 +10,8 @@ import java.util.Optional;
 /** The parts of a server or an embedded node that its configuration sets up by the section {@code cap}. Without this section there are none. Pass
  * {@link #before} to {@code CoordinationNode.Builder.clientService}, call {@link #begin} with the node, and close this after the node. */
 public final class CapStart implements AutoCloseable {
+    private static final Log LOG = Log.of(CapStart.class);
+
     private final Optional<CapOptions> options;
     private Optional<CapService> service = Optional.empty();
     private Optional<CapManager> manager = Optional.empty();
@@ -34,10 +38,37 @@ public final class CapStart implements AutoCloseable {
             return;
         }
         data = CapData.open(node, options.get());
+        warnOfUnusedOptions(options.get());
         manager = Optional.of(EmbeddedCapNode.watch(node, options.get(), data.map(CapData::node)));
         service.orElseThrow().chargeTo(node.memory());
         data.ifPresent(service.orElseThrow()::serve);
         service.orElseThrow().begin(manager.get());
+    }
+
+    private static void warnOfUnusedOptions(CapOptions options) {
+        if (options.strategy() == CapStrategy.AP) {
+            return;
+        }
+        if (options.consistency().write() == Copies.ONE) {
+            LOG.warn(
+                    "write_consistency: one affects only maps, with cap.strategy ap; locks and keys are always written to a quorum");
+        }
+        if (options.consistency().read() == Copies.ONE) {
+            LOG.warn(
+                    "read_consistency: one affects only maps, with cap.strategy ap; keys are read at consistency.level");
+        }
+        if (CapData.isNeeded(options.rules())) {
+            return;
+        }
+        String cause = "affects only data with the strategy ap, and cap.maps and cap.services configure none";
+        if (!options.synchronization().equals(SynchronizationOptions.DEFAULT)) {
+            LOG.warn(
+                    "data_sync_strategy or data_synchronization {}; Raft sends the missing entries, or a snapshot",
+                    cause);
+        }
+        if (options.recovery().merge() != RecoveryOptions.DEFAULT.merge()) {
+            LOG.warn("data_merge_strategy {}; the Raft log has no conflicts to merge", cause);
+        }
     }
 
     @Override

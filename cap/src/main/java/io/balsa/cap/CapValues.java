@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,7 +38,27 @@ final class CapValues {
     }
 
     boolean has(CapKey key) {
-        return values.containsKey(key.path());
+        return key.spellings().anyMatch(values::containsKey);
+    }
+
+    /** The key as the user wrote it. */
+    String pathOf(CapKey key) {
+        return key.spellings().filter(values::containsKey).findFirst().orElse(key.path());
+    }
+
+    /** Parses each spelling of an option that is set, and requires equal values. */
+    private <T> Optional<T> read(CapKey key, BiFunction<String, String, T> parser) {
+        Optional<T> first = text(key).map(text -> parser.apply(pathOf(key), text));
+        for (String alias : key.aliases()) {
+            String text = values.get(alias);
+            if (text != null && !parser.apply(alias, text).equals(first.orElseThrow())) {
+                throw new CapOptionException(
+                        alias,
+                        "'" + text + "' disagrees with " + pathOf(key)
+                                + ", which is the same setting; remove one of them");
+            }
+        }
+        return first;
     }
 
     /** The strategies below a mapping, by prefix. */
@@ -61,7 +82,7 @@ final class CapValues {
     }
 
     <E extends Enum<E>> E choice(CapKey key, E otherwise, List<E> possible) {
-        return text(key).map(text -> choice(key.path(), text, possible)).orElse(otherwise);
+        return read(key, (path, text) -> choice(path, text, possible)).orElse(otherwise);
     }
 
     private static <E extends Enum<E>> E choice(String path, String text, List<E> possible) {
@@ -79,21 +100,19 @@ final class CapValues {
     }
 
     boolean flag(CapKey key, boolean otherwise) {
-        return text(key)
-                .map(text -> switch (text.toLowerCase(Locale.ROOT)) {
+        return read(key, (path, text) -> switch (text.toLowerCase(Locale.ROOT)) {
                     case "true" -> true;
                     case "false" -> false;
-                    default -> throw wrong(key, "'" + text + "' is neither true nor false");
+                    default -> throw new CapOptionException(path, "'" + text + "' is neither true nor false");
                 })
                 .orElse(otherwise);
     }
 
     int number(CapKey key, int otherwise, int min, int max) {
-        return text(key)
-                .map(text -> {
+        return read(key, (path, text) -> {
                     int number = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : -1;
                     if (number < min || number > max) {
-                        throw notOfItsType(key, text);
+                        throw notOfItsType(key, path, text);
                     }
                     return number;
                 })
@@ -102,11 +121,10 @@ final class CapValues {
 
     /** A number above 0, up to 1. */
     double share(CapKey key, double otherwise) {
-        return text(key)
-                .map(text -> {
+        return read(key, (path, text) -> {
                     double share = FRACTION.matcher(text).matches() ? Double.parseDouble(text) : 0;
                     if (share <= 0 || share > 1) {
-                        throw notOfItsType(key, text);
+                        throw notOfItsType(key, path, text);
                     }
                     return share;
                 })
@@ -114,20 +132,20 @@ final class CapValues {
     }
 
     Duration duration(CapKey key, Duration otherwise, Duration min, Duration max) {
-        return text(key)
-                .map(text -> {
+        return read(key, (path, text) -> {
                     try {
                         Durations.requireBetween(min, max, key.path(), Durations.parse(text));
                         return Durations.parse(text);
                     } catch (IllegalArgumentException wrong) {
-                        throw notOfItsType(key, text);
+                        throw notOfItsType(key, path, text);
                     }
                 })
                 .orElse(otherwise);
     }
 
-    private static CapOptionException notOfItsType(CapKey key, String text) {
-        return wrong(key, "'" + text + "' is wrong; expected a " + key.type().replace("`", ""));
+    private static CapOptionException notOfItsType(CapKey key, String path, String text) {
+        return new CapOptionException(
+                path, "'" + text + "' is wrong; expected a " + key.type().replace("`", ""));
     }
 
     /**
@@ -146,11 +164,11 @@ final class CapValues {
         }
     }
 
-    private static CapOptionException wrong(CapKey key, String problem) {
-        return new CapOptionException(key.path(), problem);
+    private CapOptionException wrong(CapKey key, String problem) {
+        return new CapOptionException(pathOf(key), problem);
     }
 
     private Optional<String> text(CapKey key) {
-        return Optional.ofNullable(values.get(key.path()));
+        return Optional.ofNullable(values.get(pathOf(key)));
     }
 }

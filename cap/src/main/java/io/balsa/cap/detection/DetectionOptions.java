@@ -8,7 +8,7 @@ import java.util.Objects;
  *
  * @param interval from one round of messages to the next; 10 ms to 1 minute
  * @param timeout how long an answer may take; at most the interval, and half of it for {@link DetectionStrategy#GOSSIP}, which asks
- *     through others in the second half
+ *     through others in the second half. With {@link DetectionStrategy#HEARTBEAT}, how late a heartbeat may be, up to 1 minute
  * @param suspicionThreshold a member is suspected after this many rounds without an answer; 1 to 100
  * @param failureThreshold a member has failed after this many rounds without an answer, with gossip after as many rounds of suspicion;
  *     from the suspicion threshold to 100
@@ -39,7 +39,12 @@ public record DetectionOptions(
             throw new IllegalArgumentException(
                     "the interval is from 10 ms to 1 minute, not " + interval.toMillis() + " ms");
         }
-        Duration longest = strategy == DetectionStrategy.GOSSIP ? interval.dividedBy(2) : interval;
+        Duration longest =
+                switch (strategy) {
+                    case HEARTBEAT -> MAX_INTERVAL;
+                    case PING -> interval;
+                    case GOSSIP -> interval.dividedBy(2);
+                };
         if (timeout.toMillis() < 1 || timeout.compareTo(longest) > 0) {
             throw new IllegalArgumentException("the timeout is from 1 ms to " + longest.toMillis()
                     + " ms with this strategy and interval, not " + timeout.toMillis() + " ms");

@@ -98,6 +98,9 @@ class PartitionDetectorTest {
         DetectionOptions heartbeats = quick.with(DetectionStrategy.HEARTBEAT);
         assertThat(millisUntil(PeerState.SUSPECTED, heartbeats)).isBetween(50L, 170L);
         assertThat(millisUntil(PeerState.FAILED, heartbeats)).isBetween(250L, 370L);
+        DetectionOptions late =
+                new DetectionOptions(DetectionStrategy.HEARTBEAT, Duration.ofMillis(100), Duration.ofSeconds(1), 1, 3);
+        assertThat(millisUntil(PeerState.FAILED, late)).isBetween(1_200L, 1_320L);
     }
 
     private static long millisUntil(PeerState state, DetectionOptions options) {

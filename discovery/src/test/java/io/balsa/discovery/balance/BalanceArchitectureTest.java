@@ -16,6 +16,8 @@ class BalanceArchitectureTest {
             .doNotHaveFullyQualifiedName(ServiceClient.class.getName())
             .and()
             .doNotHaveFullyQualifiedName(Attempts.class.getName())
+            .and()
+            .doNotHaveFullyQualifiedName(ServiceClients.class.getName())
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.github.resilience4j..")

@@ -18,6 +18,7 @@ import java.net.SocketException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +75,7 @@ final class EmbeddedNode implements AutoCloseable {
                 : new EmbeddedNode(properties, more);
         embedded.check();
         try {
-            embedded.start(tracing);
+            embedded.start(Binder.get(environment), tracing);
             return embedded;
         } catch (RuntimeException e) {
             embedded.close();
@@ -108,18 +109,27 @@ final class EmbeddedNode implements AutoCloseable {
                         defaults.audit(),
                         more.healthCheck(),
                         defaults.transactions(),
-                        more.cap()));
+                        withoutReplicas(more.cap()),
+                        withoutReplicas(more.consistency()),
+                        withoutReplicas(more.faultTolerance())));
     }
 
-    private synchronized void start(Optional<NodeTracing> tracing) {
+    /** A stand-in is a single node, whatever the real cluster's replication factor. */
+    private static Map<String, String> withoutReplicas(Map<String, String> section) {
+        Map<String, String> rest = new HashMap<>(section);
+        rest.keySet().removeIf(key -> key.matches("(?i)replicas|(consistency\\.)?replication.?factor"));
+        return rest;
+    }
+
+    private synchronized void start(Binder binder, Optional<NodeTracing> tracing) {
         CoordinationNode.Builder builder = builder();
         tracing.ifPresent(builder::tracing);
         String listenHost = properties.bindAddress().isEmpty()
                 ? HostAndPort.parse(properties.nodes().get(properties.nodeId())).host()
                 : properties.bindAddress();
         List<Optional<OptionalParts.Part>> parts = List.of(
-                OptionalParts.cap(more.cap(), builder),
-                OptionalParts.healthChecks(more.healthCheck(), listenHost),
+                OptionalParts.cap(more.capKeys(), builder),
+                OptionalParts.healthChecks(more.healthCheck().withAliases(binder), listenHost),
                 OptionalParts.transactions(more.transactions().clusters(), TlsProperties.of(properties)));
         if (more.audit().file() != null) {
             AuditLog audit = openAuditLog(more.audit());

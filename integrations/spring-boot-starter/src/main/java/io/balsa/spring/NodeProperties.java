@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -30,6 +31,8 @@ import org.springframework.util.unit.DataSize;
  * @param restoreLostNodes Whether this node, while it leads, lets a node rejoin that has lost its data. Set it only where an empty data
  *     directory means that the old one is lost.
  * @param cap The section cap of a server's configuration, which says what the node does in a partition. Needs balsa-cap.
+ * @param consistency Aliases of balsa.cap.consistency. Needs balsa-cap.
+ * @param faultTolerance Aliases of keys of balsa.cap: replicas, failure-detection and recovery. Needs balsa-cap.
  */
 @ConfigurationProperties("balsa")
 record NodeProperties(
@@ -39,18 +42,28 @@ record NodeProperties(
         @DefaultValue Audit audit,
         @DefaultValue HealthCheck healthCheck,
         @DefaultValue Transactions transactions,
-        @DefaultValue Map<String, String> cap) {
+        @DefaultValue Map<String, String> cap,
+        @DefaultValue Map<String, String> consistency,
+        @DefaultValue Map<String, String> faultTolerance) {
 
     private static final Log LOG = Log.of(NodeProperties.class);
 
     /** A misspelled key in one of these would leave data unencrypted, or changes unrecorded. Elsewhere it is a warning. */
     private static final Set<String> STRICT_SECTIONS = Set.of("balsa.encryption", "balsa.audit");
 
+    private static final String HEALTH_CHECK_ALIAS = "balsa.network.load-balancer.health-check";
+
     private static final Map<String, Class<?>> SECTIONS = Map.of(
-            "balsa.encryption", Encryption.class,
-            "balsa.audit", Audit.class,
-            "balsa.health-check", HealthCheck.class,
-            "balsa.transactions", Transactions.class);
+            "balsa.encryption",
+            Encryption.class,
+            "balsa.audit",
+            Audit.class,
+            "balsa.health-check",
+            HealthCheck.class,
+            HEALTH_CHECK_ALIAS,
+            HealthCheck.class,
+            "balsa.transactions",
+            Transactions.class);
 
     /** The sections that make no sense within an application, each with what takes its place. */
     private static final Map<String, String> ONLY_FOR_SERVERS = Map.of(
@@ -93,6 +106,48 @@ record NodeProperties(
             }
         });
         return binder.bindOrCreate("balsa", NodeProperties.class);
+    }
+
+    /** Warns of sections that seem to configure an application's own calls, but can't in this one. */
+    static void warnOfUnused(Environment environment) {
+        if ("client".equalsIgnoreCase(environment.getProperty("balsa.mode"))) {
+            warnIfSet(
+                    environment,
+                    "It configures nodes, so set it there.",
+                    "balsa.cap",
+                    "balsa.consistency",
+                    "balsa.fault-tolerance",
+                    HEALTH_CHECK_ALIAS);
+        }
+        if (!OptionalParts.isPresent("io.balsa.discovery.ServiceDiscovery")
+                || !environment.getProperty("balsa.discovery.enabled", "true").equalsIgnoreCase("true")) {
+            warnIfSet(
+                    environment,
+                    "It configures calls to services, which need io.balsa:balsa-discovery and balsa.discovery.enabled.",
+                    "balsa.network.retry",
+                    "balsa.network.load-balancer");
+        }
+    }
+
+    private static void warnIfSet(Environment environment, String remedy, String... sections) {
+        for (String section : sections) {
+            for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+                if (source.containsDescendantOf(ConfigurationPropertyName.of(section))
+                        == ConfigurationPropertyState.PRESENT) {
+                    LOG.warn("{} has no effect on this application's calls. {}", section, remedy);
+                    break;
+                }
+            }
+        }
+    }
+
+    /** The keys of {@code cap} and their aliases, each with its section. */
+    Map<String, String> capKeys() {
+        Map<String, String> keys = new TreeMap<>();
+        cap.forEach((key, value) -> keys.put("cap." + key, value));
+        consistency.forEach((key, value) -> keys.put("consistency." + key, value));
+        faultTolerance.forEach((key, value) -> keys.put("fault_tolerance." + key, value));
+        return keys;
     }
 
     /**
@@ -141,7 +196,28 @@ record NodeProperties(
             @DefaultValue("10s") Duration interval,
             @DefaultValue("2s") Duration timeout,
             @DefaultValue("3") int threshold,
-            @DefaultValue("/") String path) {}
+            @DefaultValue("/") String path) {
+        /** Adds the values that are set under the section's alias. */
+        HealthCheck withAliases(Binder binder) {
+            return new HealthCheck(
+                    aliased(binder, "enabled", Boolean.class, enabled),
+                    aliased(binder, "interval", Duration.class, interval),
+                    aliased(binder, "timeout", Duration.class, timeout),
+                    aliased(binder, "threshold", Integer.class, threshold),
+                    aliased(binder, "path", String.class, path));
+        }
+
+        private static <T> T aliased(Binder binder, String key, Class<T> type, T bound) {
+            String name = "balsa.health-check." + key;
+            String alias = HEALTH_CHECK_ALIAS + "." + key;
+            T value = binder.bind(alias, type).orElse(bound);
+            if (binder.bind(name, type).isBound() && !value.equals(bound)) {
+                throw new StartFailure(
+                        alias + " disagrees with " + name + ", which is the same setting.", "Remove one of them.");
+            }
+            return value;
+        }
+    }
 
     /**
      * Transactions across clusters.

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.util.ClassUtils;
 
 /** The parts of an embedded node that are in optional artifacts. Each has a class of its own, which is loaded only if it is used. */
@@ -58,10 +60,14 @@ final class OptionalParts {
         if (properties.isEmpty()) {
             return Optional.empty();
         }
-        return ifPresent("io.balsa.cap.CapOptions", "balsa.cap", "balsa-cap", () -> Cap.part(properties, node));
+        String sections = properties.keySet().stream()
+                .map(key -> "balsa." + key.substring(0, key.indexOf('.')))
+                .distinct()
+                .collect(Collectors.joining(" with "));
+        return ifPresent("io.balsa.cap.CapOptions", sections, "balsa-cap", () -> Cap.part(properties, node));
     }
 
-    private static boolean isPresent(String type) {
+    static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, OptionalParts.class.getClassLoader());
     }
 
@@ -127,7 +133,7 @@ final class OptionalParts {
 
         private static CapOptions options(Map<String, String> properties) {
             Map<String, String> texts = new HashMap<>();
-            properties.forEach((name, value) -> texts.put(pathOf("cap." + name), value));
+            properties.forEach((name, value) -> texts.put(pathOf(name), value));
             try {
                 CapOptions options = CapOptions.read(texts);
                 if (options.availability().degradation().strategy() == DegradationStrategy.FALLBACK) {
@@ -144,7 +150,7 @@ final class OptionalParts {
         /** The server's spelling of a name that has dashes or camel case, or comes from an environment variable. */
         private static String pathOf(String name) {
             return Arrays.stream(CapKey.values())
-                    .map(CapKey::path)
+                    .flatMap(key -> Stream.concat(Stream.of(key.path()), key.aliases().stream()))
                     .filter(path -> letters(path).equals(letters(name)))
                     .findFirst()
                     .orElse(name);

@@ -33,6 +33,7 @@ final class Sessions {
      */
     static Session open(
             BalsaProperties properties, Optional<CoordinationNode> node, Environment environment, CallTracing tracing) {
+        NodeProperties.warnOfUnused(environment);
         SessionOptions options = options(properties, environment, tracing);
         Duration patience = properties.waitForCluster();
         String addresses = node.isPresent() ? "" : ClientAddresses.of(properties);

@@ -41,6 +41,8 @@ class NodeInTestsTest {
                                     data.toString(),
                                     "balsa.audit.file",
                                     data + ".log",
+                                    "balsa.fault-tolerance.replicas",
+                                    "${test.replicas:1}",
                                     "balsa.node-id",
                                     "n1",
                                     "balsa.nodes.n1",
@@ -53,6 +55,9 @@ class NodeInTestsTest {
     @SpringBootTest(classes = BalsaAutoConfiguration.class)
     @ContextConfiguration(initializers = Defaults.class)
     static class Plain {}
+
+    @TestPropertySource(properties = "test.replicas=3")
+    static class WithThreeReplicas extends Plain {}
 
     @TestPropertySource(properties = "balsa.data-directory=${test.directory}")
     static class WithProperty extends Plain {}
@@ -95,6 +100,12 @@ class NodeInTestsTest {
         } finally {
             context.markApplicationContextDirty(null);
         }
+    }
+
+    @Test
+    void theStandInNeedsNoReplicas() {
+        run(WithThreeReplicas.class);
+        assertThat(data).doesNotExist();
     }
 
     @Test

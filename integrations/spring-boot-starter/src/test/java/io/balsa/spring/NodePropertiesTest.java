@@ -105,11 +105,28 @@ class NodePropertiesTest {
                 List.of("balsa.health-check.timeout=1h", "balsa.health-check.timeout"),
                 List.of("balsa.transactions.clusters.us=nowhere", "balsa.transactions.clusters.us"),
                 List.of("balsa.cap.consistency.replication-factor=0", "balsa.cap.consistency.replication_factor"),
+                List.of("balsa.consistency.write-consistency=one", "balsa.consistency.write_consistency: 'one'"),
+                List.of("balsa.fault-tolerance.replicas=3", "3 copies need as many nodes"),
+                List.of("balsa.fault-tolerance.recovery.auto=true", "fault_tolerance.recovery has auto_recovery"),
                 List.of("balsa.cap.stratgy=ap", "unknown key"))) {
             assertThat(failureOf(application, mistake.get(0)))
                     .contains(mistake.get(1))
                     .doesNotContain(KEY);
         }
+    }
+
+    @Test
+    void aliasesMustAgree() {
+        assertThat(failureOf(
+                        TestApplications.single(),
+                        "balsa.health-check.threshold=3",
+                        "balsa.network.load-balancer.health-check.threshold=4"))
+                .contains("disagrees with balsa.health-check.threshold");
+        assertThat(failureOf(
+                        TestApplications.single(),
+                        "balsa.cap.partition-tolerance.partition-detection.interval=1s",
+                        "balsa.fault_tolerance.failureDetection.heartbeat-interval=2s"))
+                .contains("disagrees with cap.partition_tolerance.partition_detection.interval");
     }
 
     /** Earlier releases ignored them. */
@@ -126,10 +143,24 @@ class NodePropertiesTest {
                             "balsa.http.endpoints=127.0.0.1:0",
                             "balsa.health-check.pth=/")
                     .run(context -> assertThat(context).hasSingleBean(CoordinationNode.class));
+            TestApplications.plain()
+                    .withPropertyValues(
+                            "balsa.mode=client",
+                            "balsa.nodes=" + TestPorts.address(),
+                            "balsa.consistency.level=weak",
+                            "balsa.discovery.enabled=false",
+                            "balsa.network.retry.backoff=3")
+                    .run(context -> assertThat(context).hasNotFailed());
         } finally {
             logger.detachAppender(log);
         }
-        assertThat(log.list.toString()).contains("logging.*", "/actuator/balsa", "no property balsa.health-check.pth");
+        assertThat(log.list.toString())
+                .contains(
+                        "logging.*",
+                        "/actuator/balsa",
+                        "no property balsa.health-check.pth",
+                        "balsa.consistency has no effect",
+                        "balsa.network.retry has no effect");
     }
 
     @Test
@@ -158,7 +189,8 @@ class NodePropertiesTest {
                     .withPropertyValues(
                             "balsa.health-check.interval=100ms",
                             "balsa.health-check.threshold=1",
-                            "balsa.health-check.path=/ready",
+                            "balsa.network.load-balancer.health-check.interval=100",
+                            "balsa.network.load_balancer.health_check.path=/ready",
                             "balsa.wait-for-cluster=1m")
                     .run(context -> {
                         try (ServiceDiscovery discovery = NativeDiscovery.on(context.getBean(Session.class))) {

@@ -1,6 +1,7 @@
 package io.balsa.server.config;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The keys of the configuration file. {@code []} stands for the items of a list. {@code docs/configuration.md} says what each of them means.
@@ -27,6 +28,11 @@ enum ConfigKey {
     RAFT_ELECTION_PRIORITY("raft.election_priority", ConfigType.PRIORITY, "100"),
     RAFT_MAX_CLOCK_DRIFT_PERCENT("raft.max_clock_drift_percent", ConfigType.PERCENT, "10"),
     RAFT_HANDOVER_TIMEOUT("raft.handover_timeout", ConfigType.DURATION, "2s"),
+    RETRY_MAX_ATTEMPTS("network.retry.max_attempts", ConfigType.ATTEMPTS, "3"),
+    RETRY_INITIAL_DELAY("network.retry.initial_delay", ConfigType.DELAY, "50ms"),
+    RETRY_MAX_DELAY("network.retry.max_delay", ConfigType.DELAY, "2s"),
+    RETRY_BACKOFF("network.retry.backoff", ConfigType.FACTOR, "2"),
+    LOAD_BALANCER_STRATEGY("network.load_balancer.strategy", ConfigType.BALANCING, "round_robin"),
     LOG_STORAGE("log.storage", ConfigType.LOG_STORAGE, "segment"),
     SNAPSHOT_LOG_BYTES("snapshot.log_bytes", ConfigType.SIZE, "64MiB"),
     SNAPSHOT_LOG_ENTRIES("snapshot.log_entries", ConfigType.COUNT, "1000000"),
@@ -85,6 +91,11 @@ enum ConfigKey {
 
     String path() {
         return path;
+    }
+
+    /** Another path for the same setting. */
+    Optional<String> alias() {
+        return path.startsWith("health_check.") ? Optional.of("network.load_balancer." + path) : Optional.empty();
     }
 
     ConfigType type() {

@@ -1,5 +1,6 @@
 package io.balsa.server.config;
 
+import io.balsa.discovery.config.EnvironmentReferences;
 import io.balsa.raft.storage.FileOwners;
 import io.balsa.server.TextFiles;
 import io.balsa.statemachine.session.UnicodeText;
@@ -192,7 +193,7 @@ final class ConfigTree {
     }
 
     private void readChild(String path, String pattern, int line, Node node) {
-        if (path.equals("cap")) {
+        if (path.equals("cap") || path.startsWith("cap.")) {
             readSection(path, node);
             return;
         }
@@ -203,6 +204,8 @@ final class ConfigTree {
             lists.put(path, readList(path, node, leaf.get().type()));
         } else if (leaf.isPresent()) {
             values.put(path, value(path, node, leaf.get().type()));
+        } else if (Spelling.isCapAlias(pattern)) {
+            values.put(path, value(path, node, ConfigType.NAME));
         } else if (Spelling.isSection(pattern)) {
             readMapping(path, pattern, node);
         } else if (Spelling.isSection(pattern + "[]")) {

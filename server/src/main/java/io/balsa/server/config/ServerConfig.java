@@ -33,13 +33,14 @@ import java.util.function.UnaryOperator;
  * @param join whether it waits to be added to a cluster
  * @param followNodeList whether the membership follows the lists of the nodes
  * @param restoreLostNodes whether it lets nodes back in that have lost their data, while it leads
- * @param cap empty if the file has no section {@code cap}: then requests wait for the cluster as long as their clients do
+ * @param cap empty if the file has no key of {@code cap}, nor an alias of one: then requests wait for the cluster as long as their clients do
  * @param tls empty for connections in plain text
  * @param encryption the keys of the data directory
  * @param audit empty if the node has no audit log
  * @param otherClusters with which there are transactions: the addresses for clients, by name
  * @param maxConnections how many clients may connect; empty for as many as fit into the memory budget
  * @param maxStateBytes how much heap the replicated state may take; empty for the usual share
+ * @param clientKeys the keys in the file that only clients use
  */
 public record ServerConfig(
         String clusterId,
@@ -66,6 +67,7 @@ public record ServerConfig(
         Optional<AuditConfig> audit,
         Map<String, String> otherClusters,
         Optional<CapOptions> cap,
+        List<String> clientKeys,
         MonitoringConfig monitoring) {
     private static final int MOST_CHECKS = 1_000;
     private static final int MAX_CONNECTIONS = 1_000_000;
@@ -170,6 +172,7 @@ public record ServerConfig(
                 AuditConfig.read(tree),
                 tree.texts(ConfigKey.TRANSACTIONS_CLUSTERS.path()),
                 readCap(tree),
+                ClientKeys.read(tree),
                 MonitoringConfig.read(tree));
         checkTogether(tree, config, self);
         return config;
@@ -214,6 +217,8 @@ public record ServerConfig(
 
     private static Optional<CapOptions> readCap(ConfigTree tree) {
         Map<String, String> texts = tree.textsBelow("cap");
+        texts.putAll(tree.textsBelow("consistency"));
+        texts.putAll(tree.textsBelow("fault_tolerance"));
         if (texts.isEmpty()) {
             return Optional.empty();
         }
@@ -345,6 +350,13 @@ public record ServerConfig(
 
     static <T> T withDefault(ConfigTree tree, ConfigKey key, Function<ConfigValue, T> type) {
         ConfigValue byDefault = new ConfigValue(tree.file(), 0, key.path(), key.defaultText());
-        return type.apply(tree.value(key.path()).orElse(byDefault));
+        Optional<ConfigValue> alias = key.alias().flatMap(tree::value);
+        T result = type.apply(tree.value(key.path()).or(() -> alias).orElse(byDefault));
+        if (alias.isPresent() && !type.apply(alias.get()).equals(result)) {
+            throw alias.get()
+                    .wrong("'" + alias.get().text() + "' disagrees with " + key.path()
+                            + ", which is the same setting; remove one of them");
+        }
+        return result;
     }
 }

@@ -1,8 +1,10 @@
 package io.balsa.server.config;
 
+import io.balsa.cap.CapKey;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -10,18 +12,32 @@ import java.util.stream.Stream;
 
 /** Finds keys of the configuration file, and the known key that is most similar to an unknown one. */
 final class Spelling {
+    /** All keys and aliases, with those that {@link CapKey} describes. */
+    private static final List<String> PATHS = Stream.of(
+                    Arrays.stream(ConfigKey.values()).map(ConfigKey::path),
+                    Arrays.stream(ConfigKey.values()).flatMap(key -> key.alias().stream()),
+                    Arrays.stream(CapKey.values()).map(CapKey::path),
+                    Arrays.stream(CapKey.values()).flatMap(key -> key.aliases().stream()))
+            .flatMap(paths -> paths)
+            .toList();
+
     private Spelling() {}
 
     /** The key at a path whose list items are written {@code []}. */
     static Optional<ConfigKey> keyAt(String pattern) {
         return Arrays.stream(ConfigKey.values())
-                .filter(key -> key.path().equals(pattern))
+                .filter(key -> key.path().equals(pattern) || key.alias().equals(Optional.of(pattern)))
                 .findFirst();
+    }
+
+    /** Whether a path is an alias of a key in the section {@code cap}. */
+    static boolean isCapAlias(String path) {
+        return Arrays.stream(CapKey.values()).anyMatch(key -> key.aliases().contains(path));
     }
 
     /** Whether there are keys below a path. */
     static boolean isSection(String pattern) {
-        return Arrays.stream(ConfigKey.values()).anyMatch(key -> key.path().startsWith(pattern + "."));
+        return PATHS.stream().anyMatch(path -> path.startsWith(pattern + "."));
     }
 
     /** Whether a path is that of a secret, or of a section with secrets. Then no message has its value. */
@@ -36,9 +52,9 @@ final class Spelling {
     static Set<String> childrenOf(String section) {
         String prefix = section.isEmpty() ? "" : section + ".";
         Set<String> children = new LinkedHashSet<>();
-        for (ConfigKey key : ConfigKey.values()) {
-            if (key.path().startsWith(prefix)) {
-                children.add(key.path().substring(prefix.length()).split("[.\\[]", 2)[0]);
+        for (String path : PATHS) {
+            if (path.startsWith(prefix)) {
+                children.add(path.substring(prefix.length()).split("[.\\[]", 2)[0]);
             }
         }
         return children;
@@ -52,7 +68,7 @@ final class Spelling {
         Set<String> siblings = childrenOf(section);
         String prefix = section.isEmpty() ? "" : section + ".";
         Stream<String> near = siblings.stream().map(sibling -> prefix + sibling);
-        Stream<String> elsewhere = Arrays.stream(ConfigKey.values()).map(ConfigKey::path);
+        Stream<String> elsewhere = PATHS.stream();
         return Stream.concat(near, elsewhere)
                 .filter(candidate -> isNear(name, lastName(candidate)))
                 .min(Comparator.comparingInt(candidate -> distance(plain(name), plain(lastName(candidate)))))

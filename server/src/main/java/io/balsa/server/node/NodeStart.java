@@ -3,6 +3,7 @@ package io.balsa.server.node;
 import io.balsa.cap.CapStart;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.StorageException;
@@ -31,6 +32,8 @@ public final class NodeStart {
     /** What to do when the files of a node are encrypted with a key that is not there. */
     public static final String WHERE_KEYS_ARE = "; add the key to encryption.old_keys in the configuration";
 
+    private static final Log LOG = Log.of(NodeStart.class);
+
     private NodeStart() {}
 
     /**
@@ -49,6 +52,11 @@ public final class NodeStart {
             AccessObserver audit,
             Optional<NodeTracing> tracing) {
         requireNoDataAround(config);
+        if (!config.clientKeys().isEmpty()) {
+            LOG.info(
+                    "these keys affect only clients that read this file with ServiceClients.fromFile: {}",
+                    String.join(", ", config.clientKeys()));
+        }
         CoordinationNode.Builder builder = ConfiguredNodes.ofServer(
                         config.nodeId().value())
                 .clusterId(config.clusterId())

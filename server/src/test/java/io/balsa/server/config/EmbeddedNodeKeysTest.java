@@ -19,9 +19,19 @@ import org.junit.jupiter.api.Test;
 
 /** Each key of a server's configuration applies to the embedded node of a Spring application, or is rejected there. */
 class EmbeddedNodeKeysTest {
-    /** What the application is, beside its node. The keys of {@code cap} are passed on as they are. */
+    /** What the application is, beside its node. The keys of {@code cap} and their aliases are passed on as they are. */
     private static final List<String> ONLY_FOR_APPLICATIONS = List.of(
-            "mode", "in-memory", "wait-for-cluster", "session", "leadership", "user", "password", "token", "cap");
+            "mode",
+            "in-memory",
+            "wait-for-cluster",
+            "session",
+            "leadership",
+            "user",
+            "password",
+            "token",
+            "cap",
+            "consistency",
+            "fault-tolerance");
 
     private static final Map<String, RecordComponent> PROPERTIES = new TreeMap<>();
     private static Set<?> rejected;
@@ -31,6 +41,7 @@ class EmbeddedNodeKeysTest {
         Class<?> ofNode = Class.forName("io.balsa.spring.NodeProperties");
         addProperties("", BalsaProperties.class);
         addProperties("", ofNode);
+        addProperties("network.", Class.forName("io.balsa.spring.discovery.ServiceClientProperties"));
         Field sections = ofNode.getDeclaredField("ONLY_FOR_SERVERS");
         sections.setAccessible(true);
         rejected = ((Map<?, ?>) sections.get(null)).keySet();

@@ -113,6 +113,7 @@ class ServerConfigTest {
                         Optional.of(new AuditConfig(Path.of("/var/log/balsa/audit.log"), true, 2 << 20, 3)),
                         Map.of("us", "us1:7201,us2:7201"),
                         Optional.empty(),
+                        List.of(),
                         new MonitoringConfig(
                                 List.of(HostAndPort.parse("0.0.0.0:7301"), HostAndPort.parse("[::1]:0")),
                                 Duration.ofSeconds(15),
@@ -235,7 +236,7 @@ class ServerConfigTest {
                 Arguments.of("# nothing\n", ": the file is empty"),
                 Arguments.of(
                         "just text\n",
-                        ":1: expected a mapping with the keys cluster, node, nodes, network, raft, log, snapshot, state, health_check, audit, transactions, tls, encryption, http, monitoring, found 'just text'"),
+                        ":1: expected a mapping with the keys cluster, node, nodes, network, raft, log, snapshot, state, health_check, audit, transactions, tls, encryption, http, monitoring, cap, consistency, fault_tolerance, found 'just text'"),
                 Arguments.of("cluster:\n  id: a\n node: b\n", ":3: not valid YAML: "),
                 Arguments.of(
                         "cluster: {id: a}\n---\ncluster: {id: b}\n", ":2: not valid YAML: but found another document"),

@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.UpdateListener;
+import io.balsa.discovery.balance.Call;
+import io.balsa.discovery.balance.CallRequest;
+import io.balsa.discovery.balance.RetryConfig;
+import io.balsa.discovery.balance.ServiceClients;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.port.Credentials;
@@ -170,6 +174,31 @@ class LoadBalancingTest {
                                             .collectList()
                                             .block());
                         }));
+    }
+
+    @Test
+    void theServiceClientsFollowTheNetworkProperties() {
+        register(instance("a"), instance("b"));
+        application
+                .withPropertyValues(
+                        "balsa.network.load_balancer.strategy=consistent_hash",
+                        "balsa.network.retry.max_attempts=7",
+                        "balsa.network.retry.initial-delay=3s",
+                        "balsa.network.retry.backoff=1.5")
+                .run(context -> {
+                    ServiceClients clients = context.getBean(ServiceClients.class);
+                    assertThat(clients.retry())
+                            .isEqualTo(new RetryConfig(7, Duration.ofSeconds(3), Duration.ofSeconds(3), 1.5));
+                    try (Call first = clients.balancer(service).choose(CallRequest.withKey("k"));
+                            Call second = clients.balancer(service).choose(CallRequest.withKey("k"))) {
+                        assertThat(second.instance()).isEqualTo(first.instance());
+                    }
+                });
+        application.run(context ->
+                assertThat(context.getBean(ServiceClients.class).retry()).isEqualTo(RetryConfig.defaults()));
+        application.withPropertyValues("balsa.network.retry.max-delay=1ms").run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("balsa.network.retry.max-delay must be"));
     }
 
     @Test

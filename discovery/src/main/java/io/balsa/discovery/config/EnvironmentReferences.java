@@ -1,4 +1,4 @@
-package io.balsa.server.config;
+package io.balsa.discovery.config;
 
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * if the variable is missing or empty. <code>$${</code> stands for the characters
  * <code>${</code>.
  */
-final class EnvironmentReferences {
+public final class EnvironmentReferences {
     private static final String START = "${";
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?}");
 
@@ -21,7 +21,7 @@ final class EnvironmentReferences {
      * @param variables returns the value of a variable, or null
      * @throws IllegalArgumentException if a variable without a default is missing, or a reference is malformed; the message has no values
      */
-    static String resolve(String text, UnaryOperator<String> variables) {
+    public static String resolve(String text, UnaryOperator<String> variables) {
         StringBuilder resolved = new StringBuilder();
         Matcher reference = REFERENCE.matcher(text);
         int done = 0;

@@ -13,6 +13,7 @@ import io.balsa.raft.tls.TlsOptions;
 import io.balsa.raft.workers.WorkerPool;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -67,6 +68,15 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
      */
     public B member(String nodeId, String address) {
         settings.addMember(nodeId, address);
+        return self();
+    }
+
+    /**
+     * Sets the metadata of a listed member, which {@link io.balsa.raft.port.NodeStatus#metadata} and the operators' tools show. It is not
+     * replicated, so give every node that of all members. With the key {@code zone}, health warns if the loss of one zone would cost the quorum.
+     */
+    public B metadata(String nodeId, Map<String, String> metadata) {
+        settings.setMetadata(nodeId, metadata);
         return self();
     }
 

@@ -519,6 +519,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         RaftNode node = host.start(wireName, id, builder -> assembly.describe(
                         describeMembers(builder, group, entry, storage), options, hosting)
                 .memberCommands(new HostMemberCommands())
+                .metadata(settings.metadata())
                 .peerDirectory(transports)
                 .log(storage.log())
                 .hardState(storage.hardState())

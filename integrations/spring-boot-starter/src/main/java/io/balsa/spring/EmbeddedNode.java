@@ -111,7 +111,8 @@ final class EmbeddedNode implements AutoCloseable {
                         defaults.transactions(),
                         withoutReplicas(more.cap()),
                         withoutReplicas(more.consistency()),
-                        withoutReplicas(more.faultTolerance())));
+                        withoutReplicas(more.faultTolerance()),
+                        Map.of()));
     }
 
     /** A stand-in is a single node, whatever the real cluster's replication factor. */
@@ -227,6 +228,7 @@ final class EmbeddedNode implements AutoCloseable {
                 .maxSnapshotBytesPerSecond(snapshot.maxTransferRate().toBytes());
         TlsProperties.of(properties).ifPresent(builder::tls);
         properties.nodes().forEach(builder::member);
+        more.metadata().forEach(builder::metadata);
         if (properties.join()) {
             builder.join();
         }

@@ -33,6 +33,7 @@ import org.springframework.util.unit.DataSize;
  * @param cap The section cap of a server's configuration, which says what the node does in a partition. Needs balsa-cap.
  * @param consistency Aliases of balsa.cap.consistency. Needs balsa-cap.
  * @param faultTolerance Aliases of keys of balsa.cap: replicas, failure-detection and recovery. Needs balsa-cap.
+ * @param metadata The metadata of each node in balsa.nodes, by its name, such as n1.zone=a. Set the same on all nodes.
  */
 @ConfigurationProperties("balsa")
 record NodeProperties(
@@ -44,7 +45,8 @@ record NodeProperties(
         @DefaultValue Transactions transactions,
         @DefaultValue Map<String, String> cap,
         @DefaultValue Map<String, String> consistency,
-        @DefaultValue Map<String, String> faultTolerance) {
+        @DefaultValue Map<String, String> faultTolerance,
+        @DefaultValue Map<String, Map<String, String>> metadata) {
 
     private static final Log LOG = Log.of(NodeProperties.class);
 

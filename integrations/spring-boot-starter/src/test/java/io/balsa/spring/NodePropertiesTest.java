@@ -10,6 +10,8 @@ import io.balsa.cap.CapClient;
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.HealthCheckConfig;
+import io.balsa.spring.actuator.BalsaEndpoint;
+import io.balsa.spring.actuator.BalsaEndpointAutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.statemachine.session.ServiceStatus;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The sections of a server's configuration take effect in an embedded node. */
@@ -108,11 +111,27 @@ class NodePropertiesTest {
                 List.of("balsa.consistency.write-consistency=one", "balsa.consistency.write_consistency: 'one'"),
                 List.of("balsa.fault-tolerance.replicas=3", "3 copies need as many nodes"),
                 List.of("balsa.fault-tolerance.recovery.auto=true", "fault_tolerance.recovery has auto_recovery"),
+                List.of("balsa.metadata.n9.zone=a", "'n9' has metadata, but is not one of the members"),
                 List.of("balsa.cap.stratgy=ap", "unknown key"))) {
             assertThat(failureOf(application, mistake.get(0)))
                     .contains(mistake.get(1))
                     .doesNotContain(KEY);
         }
+    }
+
+    @Test
+    void theMetadataReachesTheNodeAndItsEndpoint() {
+        TestApplications.single()
+                .withConfiguration(AutoConfigurations.of(BalsaEndpointAutoConfiguration.class))
+                .withPropertyValues(
+                        "balsa.metadata.n1.zone=a",
+                        "balsa.metadata.n1.rack.row=7",
+                        "balsa.wait-for-cluster=1m",
+                        "management.endpoints.web.exposure.include=balsa")
+                .run(context -> assertThat(
+                                context.getBean(BalsaEndpoint.class).overview().get("members"))
+                        .asString()
+                        .contains("metadata={rack.row=7, zone=a}"));
     }
 
     @Test

@@ -193,6 +193,7 @@ public final class NodeParts implements AutoCloseable {
                                 // The node closes its storage itself. It leaves the storage open if one of its threads
                                 // is still writing.
                                 .dutyRunner(runner)))
+                        .metadata(settings.metadata())
                         .memberCommands(policy)
                         .build());
         // It closes them itself, or leaves them open when one of its threads still writes.

@@ -48,6 +48,7 @@ public final class NodeSettings {
 
     private final Map<NodeId, String> members = new TreeMap<>();
     private final Set<NodeId> absentFounders = new TreeSet<>();
+    private Map<String, Map<String, String>> metadata = Map.of();
     private Optional<Path> dataDirectory = Optional.empty();
     private Optional<Supplier<NodeMemory>> memory = Optional.empty();
 
@@ -82,6 +83,19 @@ public final class NodeSettings {
             throw new IllegalArgumentException("node '" + id + "' can't found a cluster without itself");
         }
         absentFounders.add(absent);
+    }
+
+    /** Replaces the metadata of a member. */
+    public void setMetadata(String nodeId, Map<String, String> entries) {
+        Map<String, Map<String, String>> all = new HashMap<>(metadata);
+        all.put(NodeId.of(nodeId).name(), Map.copyOf(entries));
+        all.values().removeIf(Map::isEmpty);
+        metadata = Map.copyOf(all);
+    }
+
+    /** By the members' names. Immutable, so all groups of a host share it. */
+    public Map<String, Map<String, String>> metadata() {
+        return metadata;
     }
 
     public void keepIn(Path directory) {
@@ -134,6 +148,12 @@ public final class NodeSettings {
         if (!addresses.containsKey(id)) {
             throw new IllegalArgumentException(
                     "node '" + id + "' must be one of the members, which are " + addresses.keySet());
+        }
+        for (String name : metadata.keySet()) {
+            if (members.keySet().stream().noneMatch(member -> member.name().equals(name))) {
+                throw new IllegalArgumentException("'" + name + "' has metadata, but is not one of the members "
+                        + addresses.keySet() + "; correct the name, or remove its metadata");
+            }
         }
         return addresses;
     }

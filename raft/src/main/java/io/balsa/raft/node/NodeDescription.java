@@ -15,6 +15,7 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** What an application says of a node before it is made: the values of {@link RaftNode.Builder}, where each is explained. */
 final class NodeDescription implements Cloneable {
@@ -33,6 +35,7 @@ final class NodeDescription implements Cloneable {
     HardStateStorage hardStates;
     Optional<SnapshotStorage> snapshots = Optional.empty();
     Set<NodeId> absentFounders = Set.of();
+    Map<String, Map<String, String>> metadata = Map.of();
     Transport transport;
     StateMachine stateMachine;
     Clock clock;
@@ -55,6 +58,15 @@ final class NodeDescription implements Cloneable {
     NodeDescription(NodeId id) {
         this.id = Objects.requireNonNull(id, "id");
         this.configuration = Configuration.of(List.of(id));
+    }
+
+    /** A member keeps its metadata on a new disk, where it has a new id. */
+    Map<NodeId, Map<String, String>> metadataOf(Configuration members) {
+        return metadata.isEmpty()
+                ? Map.of()
+                : members.members().stream()
+                        .filter(member -> metadata.containsKey(member.name()))
+                        .collect(Collectors.toMap(member -> member, member -> metadata.get(member.name())));
     }
 
     /** A copy that later calls of the builder do not change. */

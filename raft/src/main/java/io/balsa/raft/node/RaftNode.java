@@ -31,6 +31,7 @@ import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -358,6 +359,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
                         observed.lastIndex(),
                         stopped ? List.of() : driver.progress(),
                         membership.exclusion())
+                .withMetadata(description.metadataOf(observed.configuration()))
                 .withVersion(BalsaVersion.known())
                 .withClientAddresses(
                         machinery.clientAddresses(observed.configuration().members()));
@@ -511,6 +513,12 @@ public final class RaftNode implements RaftService, AutoCloseable {
          */
         public Builder unsafeFoundWithout(Collection<NodeId> value) {
             description.absentFounders = Set.copyOf(value);
+            return this;
+        }
+
+        /** The {@linkplain NodeStatus#metadata metadata} of members, by {@link NodeId#name}. Don't modify the inner maps afterwards. */
+        public Builder metadata(Map<String, Map<String, String>> value) {
+            description.metadata = Map.copyOf(value);
             return this;
         }
 

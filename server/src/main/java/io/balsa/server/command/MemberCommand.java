@@ -15,10 +15,13 @@ import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.MemberJson;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -222,6 +225,14 @@ public final class MemberCommand {
         for (NodeId id : configuration.members()) {
             rows.add(row(id, status));
         }
+        if (!status.metadata().isEmpty()) {
+            Iterator<String> cells = Stream.concat(
+                            Stream.of("METADATA"),
+                            configuration.members().stream().map(id -> metadata(id, status)))
+                    .iterator();
+            rows.replaceAll(
+                    row -> Stream.concat(row.stream(), Stream.of(cells.next())).toList());
+        }
         List<String> lines = new ArrayList<>(Output.table(rows));
         if (configuration.isJoint()) {
             lines.add("a change of voters is under way");
@@ -238,6 +249,12 @@ public final class MemberCommand {
                             .orElse("there is no leader"));
         }
         return lines;
+    }
+
+    private static String metadata(NodeId id, NodeStatus status) {
+        StringJoiner text = new StringJoiner(", ").setEmptyValue("-");
+        status.metadataOf(id).forEach((key, value) -> text.add(key + "=" + value));
+        return text.toString();
     }
 
     /** The names that were removed and have not come back. */

@@ -79,7 +79,7 @@ public record ServerConfig(
     /**
      * A member of the cluster.
      *
-     * @param metadata notes for operators
+     * @param metadata shown to operators; health reads the key {@code zone}
      */
     public record Member(NodeId id, String address, int port, Map<String, String> metadata) {
         public Member {

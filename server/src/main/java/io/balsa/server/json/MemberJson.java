@@ -61,6 +61,9 @@ public final class MemberJson {
                         "clientAddress",
                         Optional.ofNullable(status.clientAddresses().get(id)))
                 .with("leader", leads(id, status));
+        if (status.metadata().containsKey(id)) {
+            json.put("metadata", status.metadataOf(id));
+        }
         progressOf(id, status).ifPresent(progress -> {
             json.put("matchIndex", progress.matchIndex());
             json.put("caughtUp", progress.caughtUp());

@@ -92,6 +92,7 @@ public final class NodeStart {
             builder.restoreLostMembers();
         }
         for (ServerConfig.Member member : config.nodes()) {
+            builder.metadata(member.id().value(), member.metadata());
             builder.member(member.id().value(), member.endpoint());
         }
         for (String absent : absentFounders) {

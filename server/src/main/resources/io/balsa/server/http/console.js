@@ -280,6 +280,7 @@ new Part('members', async (read, part) => {
       stateOf(member),
       member.matchIndex ?? '',
       member.entriesBehind ?? '',
+      Object.entries(member.metadata ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),
     ],
   })));
   show(element('advice'), isExcluded || members.length === 0 || members.some(member => member.leader) ? '' : adviceWithoutLeader(members));

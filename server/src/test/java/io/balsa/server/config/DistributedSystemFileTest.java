@@ -1,6 +1,5 @@
 package io.balsa.server.config;
 
-import io.balsa.server.ExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,13 +13,19 @@ import io.balsa.cap.CapStart;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.ServiceClients;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.core.NodeId;
+import io.balsa.server.ExitCode;
 import io.balsa.server.node.NodePlace;
 import io.balsa.server.node.NodeStart;
 import io.balsa.server.node.ServedNode;
+import io.balsa.server.support.Cli;
 import io.balsa.server.support.JarProcess;
 import io.balsa.server.support.Repository;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -212,6 +217,36 @@ class DistributedSystemFileTest {
 
     @Test
     @Tag("slow")
+    void everyOutputShowsTheMetadata() throws Exception {
+        start(Files.readString(EXAMPLE)
+                .replace("{zone: b}", "{zone: a, note: \"机架\\n\\e[2J\"}")
+                .replace(", metadata: {zone: c}", ""));
+        ServedNode node = nodes.get(2);
+        assertThat(node.node().status().metadata())
+                .isEqualTo(Map.of(
+                        NodeId.of("n1"),
+                        Map.of("zone", "a"),
+                        NodeId.of("n2"),
+                        Map.of("zone", "a", "note", "机架\n\033[2J")));
+        assertThat(node.run("member", "list", "--timeout", "1m").succeeded())
+                .contains("  METADATA\n", "  zone=a\n", "  note=机架\\n\\u001b[2J, zone=a\n", "  -\n");
+        assertThat(List.of(
+                        node.run("member", "list", "--output", "json", "--timeout", "1m")
+                                .json(),
+                        get(node, "/v1/members")))
+                .allSatisfy(json ->
+                        assertThat(json.get("members")).asString().contains("metadata={zone=a}", "note=机架\n\033[2J"));
+    }
+
+    private static Map<String, Object> get(ServedNode node, String path) throws IOException {
+        try (InputStream body =
+                URI.create("http://" + node.http() + path).toURL().openStream()) {
+            return Cli.parseJson(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void theWeakestSettingsServeReadsWithoutAQuorumButGrantNoLock() throws IOException {
         start(Files.readString(EXAMPLE)
                 .replace("level: strong", "level: eventual")
@@ -229,7 +264,8 @@ class DistributedSystemFileTest {
         nodes.remove(2).close();
         nodes.remove(1).close();
 
-        assertThat(last.run("lock", "acquire", "after", "--ttl", "1m", "--timeout", "1s").exitCode())
+        assertThat(last.run("lock", "acquire", "after", "--ttl", "1m", "--timeout", "1s")
+                        .exitCode())
                 .isNotIn(ExitCode.OK.code(), ExitCode.USAGE.code());
         assertThat(last.run("kv", "get", "greeting", "--timeout", "1m").succeeded())
                 .contains("hello");

@@ -62,6 +62,7 @@ class EmbeddedNodeKeysTest {
     /** By the rule of spring-boot.md. The list of nodes is a map of addresses; roles and metadata have no effect on a server either. */
     private static String propertyOf(ConfigKey key) {
         return key.path()
+                .replace("nodes[].metadata", "metadata")
                 .replaceFirst("^(node|cluster)\\.id$", "$1-id")
                 .replaceFirst("^(node|cluster)\\.", "")
                 .replaceFirst("\\[].*", "")

@@ -35,6 +35,7 @@ import io.balsa.statemachine.tracing.NodeTracing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -294,6 +295,15 @@ public final class CoordinationNode implements AutoCloseable {
          */
         public Builder member(String nodeId, String address) {
             settings.addMember(nodeId, address);
+            return this;
+        }
+
+        /**
+         * Sets the metadata of a listed member, which {@link NodeStatus#metadata} and the operators' tools show. It is not
+         * replicated, so give every node that of all members. With the key {@code zone}, health warns if the loss of one zone would cost the quorum.
+         */
+        public Builder metadata(String nodeId, Map<String, String> metadata) {
+            settings.setMetadata(nodeId, metadata);
             return this;
         }
 

@@ -64,6 +64,9 @@ public class BalsaEndpoint {
                                     .filter(leader -> leader.id().equals(id))
                                     .isPresent());
                     member.put("reachable", reachable.contains(id));
+                    if (status.metadata().containsKey(id)) {
+                        member.put("metadata", status.metadataOf(id));
+                    }
                     status.progress().stream()
                             .filter(progress -> progress.id().equals(id))
                             .findFirst()

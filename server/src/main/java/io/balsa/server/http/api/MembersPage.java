@@ -19,10 +19,12 @@ import java.util.concurrent.CompletionException;
 final class MembersPage {
     private MembersPage() {}
 
-    /** Only the leader knows the places of all members, so another node asks it. */
+    /** Only the leader knows the places of all members, so another node asks it. A leader of an earlier version sends no metadata. */
     static Map<String, Object> of(CoordinationNode node, StateClient client) {
         NodeStatus own = node.status();
-        NodeStatus status = ofLeader(own, client).orElse(own);
+        NodeStatus status = ofLeader(own, client)
+                .map(leader -> leader.metadata().isEmpty() ? leader.withMetadata(own.metadata()) : leader)
+                .orElse(own);
         Set<NodeId> reachable = node.reachableMembers();
         return Map.of(
                 "members",

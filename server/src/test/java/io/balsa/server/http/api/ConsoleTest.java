@@ -50,7 +50,10 @@ class ConsoleTest {
     static void startANodeAndABrowser() {
         browser = Browser.start(directory);
         monitoring = HttpPorts.open(directory, HttpApi.API);
-        node = OneNode.builder().clusterId("shop").start();
+        node = OneNode.builder()
+                .clusterId("shop")
+                .metadata("n1", Map.of("rack", "12", "note", NASTY))
+                .start();
         monitoring.show(node);
         node.awaitReady(JarProcess.PATIENCE);
         session = node.openSession(
@@ -106,7 +109,7 @@ class ConsoleTest {
 
         assertThat(browser.text("#cluster-name")).isEqualTo("shop");
         String address = node.members().addresses().get(node.id());
-        awaitAll("#members tbody", "leader", address);
+        awaitAll("#members tbody", "leader", address, "note=" + NASTY + ", rack=12");
         awaitAll("#locks tbody", "part-lock", "app ");
         awaitAll("#services tbody", "part-service", "10.0.0.9:8080");
         browser.click("#keys", "part/");

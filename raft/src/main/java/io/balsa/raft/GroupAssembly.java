@@ -7,6 +7,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
+import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
@@ -61,7 +62,7 @@ final class GroupAssembly<M> {
         this.description = description;
         this.port = port;
         this.group = group;
-        this.calls = parts.keep("calls", new GroupCalls(port, group));
+        this.calls = parts.keep("calls", new GroupCalls(port, group, this::divergence));
         this.reads = new FunctionReads<>(replica.state());
         this.leaders = new LeaderListeners(
                 member,
@@ -86,6 +87,12 @@ final class GroupAssembly<M> {
         this.machine = new GroupMachine(name, description, replica, reads, leaders, activities, verified);
         this.parts = parts;
         this.replica = replica;
+    }
+
+    private Optional<String> divergence() {
+        return verified.divergence()
+                .filter(Divergence::isOutvoted)
+                .map(found -> name + " serves no reads, so read on another member: " + found.problem());
     }
 
     /** Loads the state from its latest snapshot, as a node's start does, and closes it if it is on disk. */
@@ -123,6 +130,7 @@ final class GroupAssembly<M> {
                 .executor(port.executor())
                 .clientAddress(port.address())
                 .stateMachine(machine)
+                .monitor(port.monitor())
                 .memberCommands(new GroupMemberCommands())
                 .onRoleChange(leaders);
     }
@@ -164,7 +172,7 @@ final class GroupAssembly<M> {
         // The last part is closed first, so the leader's work and the commands in flight end while the node still runs.
         parts.keep("commands", () -> calls.drain(description.requestTimeout));
         parts.keep("leadership", () -> leaders.stopLeadership(description.requestTimeout));
-        GroupFacts facts = new GroupFacts(group, port.tls().context(), parts);
+        GroupFacts facts = new GroupFacts(group, port.tls().context(), parts, port.monitor());
         return new RaftGroup<>(
                 name,
                 node,

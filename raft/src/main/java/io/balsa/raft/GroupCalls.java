@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
@@ -10,6 +11,7 @@ import io.balsa.raft.port.ReadConsistency;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The calls of an application to its group. Commands first go to this node, and then to the leader that this node
@@ -25,9 +27,14 @@ final class GroupCalls implements AutoCloseable {
     private final RaftClient reads;
     private final MemberChanges memberChanges;
     private final GroupSession session;
+    private final Supplier<Optional<String>> divergence;
 
-    /** @param group the name under which the other members know the group */
-    GroupCalls(GroupPort port, String group) {
+    /**
+     * @param group the name under which the other members know the group
+     * @param divergence why this member's state must not be read, if so
+     */
+    GroupCalls(GroupPort port, String group, Supplier<Optional<String>> divergence) {
+        this.divergence = divergence;
         // The service of this node, which may start later.
         RaftService node = port.clients().service(group);
         commands = RaftClient.builder()
@@ -64,7 +71,10 @@ final class GroupCalls implements AutoCloseable {
 
     /** Sends a query. The future completes when the query was answered. */
     CompletableFuture<?> read(ReadConsistency consistency, byte[] query, Duration timeout) {
-        return session.read(consistency, query, timeout);
+        Optional<String> rejection = divergence.get();
+        return rejection.isPresent()
+                ? CompletableFuture.failedFuture(new NotAppliedException(rejection.get()))
+                : session.read(consistency, query, timeout);
     }
 
     /** Changes the members. The future completes when the change is in effect. */

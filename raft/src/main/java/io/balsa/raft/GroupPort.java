@@ -7,6 +7,8 @@ import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.health.HostMonitor;
+import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientCapacity;
@@ -17,7 +19,10 @@ import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.workers.StateThreads;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +39,7 @@ import java.util.function.Consumer;
  * @param executor calls the application's listeners
  * @param answers completes the futures of calls
  * @param states calls the states of the groups
+ * @param monitor which the owner of the connections starts and closes
  */
 record GroupPort(
         String address,
@@ -45,7 +51,8 @@ record GroupPort(
         Executor executor,
         Executor answers,
         Timer timer,
-        StateThreads states) {
+        StateThreads states,
+        HostMonitor monitor) {
     private static final FullHeap.Message CHECK_FAILED = new FullHeap.Message(
             Log.of(GroupPort.class), "a check of the groups at {} failed, and runs again in a second");
 
@@ -64,8 +71,8 @@ record GroupPort(
                 description.tls, HostAndPort.parse(identity.clientAddress()).host());
         Tls tls = description.acceptsClientCertificates ? ofNode.admittingClients() : ofNode;
         HeapBounds heap = HeapBounds.ofThisProcess();
-        ClientCapacity capacity =
-                ClientCapacity.ofGroups(heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes())), tls);
+        MemoryBudget memory = heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes()));
+        ClientCapacity capacity = ClientCapacity.ofGroups(memory, tls);
         ServiceLimits limits =
                 heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(OptionalInt.empty()));
         ApplicationThreads reads = new ApplicationThreads("balsa-reads-" + description.id, ConcurrentReads.THREADS);
@@ -84,7 +91,16 @@ record GroupPort(
                 callbacks,
                 description.answers(threads, beforeSync, callbacks),
                 parts.keep("timer", timer),
-                parts.keep("state threads", new StateThreads(description.id, timer)));
+                parts.keep("state threads", new StateThreads(description.id, timer)),
+                new HostMonitor(
+                        identity.nodeId(),
+                        description.settings.dataDirectory(),
+                        tls::certificateLife,
+                        () -> new HostUsage(
+                                Optional.empty(),
+                                MemoryUse.of(memory, List.of()),
+                                capacity.connections(limits.maxConnections())),
+                        ApplicationThreads.shared()));
     }
 
     /** Runs a quick check once a second, until the port is closed. */

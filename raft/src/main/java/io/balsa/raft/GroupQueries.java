@@ -6,6 +6,7 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.Timer;
 import io.balsa.raft.client.engine.RunningQuery;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -102,7 +103,7 @@ final class GroupQueries<M> implements RaftService {
         }
         if (Arrays.equals(read.query(), SessionCommand.support())) {
             ClientRequest barrier = new ClientRequest.Read(
-                    read.consistency(), 0, reads.emptyQuery(), read.timeoutMillis(), read.trace());
+                    read.consistency(), 0, reads.emptyQuery(), read.timeoutMillis(), ReadBarrier.MARK);
             // Without a hint, since the leader may be of an earlier version.
             return next.submit(barrier).thenApply(response -> {
                 if (response instanceof ClientResponse.Answer answer) {

@@ -41,6 +41,7 @@ import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.LogStorage;
+import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.SystemClock;
@@ -200,6 +201,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 new RaftHost(description.id, bootstraps, SystemClock.INSTANCE, options.maxSnapshotBytesPerSecond()));
         heartbeats = new HostHeartbeats(transports.memberMessages(), SystemClock.INSTANCE, Incarnation::hostOf);
         heartbeats.start(host.slot("heartbeats"));
+        parts.keep("monitor", port.monitor().start(transports.memberMessages(), TaskRunner.ownThreads()::watch));
         data.directory()
                 .ifPresent(directory -> parts.keep(
                         "marks",
@@ -227,6 +229,10 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             balance.begin();
             port.eachSecond(balance::round);
         }
+    }
+
+    NodeServices services() {
+        return port.monitor().services();
     }
 
     long sleeping() {
@@ -673,6 +679,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        port.monitor().close();
         balance.close();
         backups.close();
         driver.restores.ifPresent(HostRestores::close);

@@ -18,9 +18,12 @@ import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.NodeServices;
+import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.StateMachine;
@@ -283,9 +286,24 @@ public final class RaftGroup<M> implements AutoCloseable {
         return node.status();
     }
 
-    /** How well this member keeps up, and which members are slow, hung or corrupt. Does not wait, even while this member hangs. */
+    /** How well this member keeps up, and what is wrong with it or other members. Does not wait, even while this member hangs. */
     public Health health() {
         return node.health();
+    }
+
+    /** Whether the cluster works, and how many more failures it survives, as this node knew it a second ago. Sends no request, and does not wait. */
+    public ClusterHealth clusterHealth() {
+        return node.clusterHealth();
+    }
+
+    /** Where this node is in its life cycle, and when it has last seen each member. Does not wait. */
+    public NodeState nodeState() {
+        return node.nodeState();
+    }
+
+    /** The components that the application keeps with this node, and their health checks. */
+    public NodeServices services() {
+        return facts.monitor().services();
     }
 
     /**
@@ -548,7 +566,9 @@ public final class RaftGroup<M> implements AutoCloseable {
                     replica.kindIn(settings.dataDirectory()),
                     builder -> assembly.describe(
                             builder.transport(transport.apply(connections)), options, UnaryOperator.identity()));
-            return assembly.begin(node, options, peers, service -> service, parts::close);
+            RaftGroup<M> group = assembly.begin(node, options, peers, service -> service, parts::close);
+            parts.keep("monitor", port.monitor().start(connections.memberMessages(), parts.runner()::watch));
+            return group;
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.DiskState;
+import io.balsa.raft.port.NodeServices;
 import io.balsa.raft.port.StateMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,11 @@ public final class RaftGroups implements AutoCloseable {
     /** The id of this process in all groups. */
     public NodeId id() {
         return host.id();
+    }
+
+    /** The components that the application keeps with this host, and their health checks. */
+    public NodeServices services() {
+        return host.services();
     }
 
     /**

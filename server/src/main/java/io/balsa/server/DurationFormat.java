@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.raft.client.Durations;
+import io.balsa.raft.health.HealthText;
 import java.time.Duration;
 
 /** Reads and writes durations such as {@code 100ms}, {@code 10s} and {@code 1m30s}. */
@@ -24,13 +25,6 @@ public final class DurationFormat {
 
     /** Writes a duration in its largest unit, rounded down: {@code 79 s}. */
     public static String round(Duration duration) {
-        if (duration.toMillis() < 1_000) {
-            return duration.toMillis() + " ms";
-        } else if (duration.toMinutes() < 2) {
-            return duration.toSeconds() + " s";
-        } else if (duration.toHours() < 2) {
-            return duration.toMinutes() + " min";
-        }
-        return duration.toHours() + " h";
+        return HealthText.round(duration);
     }
 }

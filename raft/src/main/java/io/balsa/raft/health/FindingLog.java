@@ -1,51 +1,175 @@
 package io.balsa.raft.health;
 
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.Health;
+import io.balsa.raft.port.NodeStatus;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Logs a finding when it appears or becomes a problem, once a minute while it lasts, and when it is gone. Not thread-safe. */
+/**
+ * Logs a finding once it has lasted for its delay or becomes a problem, again after a minute, after ten more, then every hour, and when it is gone.
+ * So a short disturbance writes no line, and a long one does not fill the log. Each source of findings needs an instance of its own. Not thread-safe.
+ */
 public final class FindingLog {
     private static final Log LOG = Log.of(FindingLog.class);
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final List<Duration> BACKOFFS =
+            List.of(Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofHours(1));
 
-    private record Logged(Health.Finding finding, long nanos) {}
+    /** Clients that come and go at the limit must not write two lines each second. */
+    private static final long CONNECTIONS_QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final String prefix;
-    private final Map<String, Logged> byPart = new HashMap<>();
+    /** Takes the lines. */
+    public interface Sink {
+        void write(boolean isWarning, String line);
+    }
+
+    private record Key(Part part, String subject) {}
+
+    private static final class Episode {
+        final long beganNanos;
+        long seenNanos;
+        long dueNanos;
+        int lines;
+        boolean wasProblem;
+
+        Episode(long beganNanos, Duration delay) {
+            this.beganNanos = beganNanos;
+            this.dueNanos = beganNanos + delay.toNanos();
+        }
+    }
+
+    private final Sink sink;
+    private final Map<Key, Episode> episodes = new HashMap<>();
     private long nowNanos;
+    private long rejectedConnections;
+
+    /** The term in which the member led at the last update; otherwise 0. */
+    private long ledTerm;
 
     /** A log for a member of a group, whose name is empty unless the process has many. */
     public FindingLog(String group) {
-        this.prefix = group.isEmpty() ? "" : "group '" + group + "': ";
+        this((isWarning, line) -> {
+            String prefix = group.isEmpty() ? "" : "group '" + group + "': ";
+            if (isWarning) {
+                LOG.warn("{}{}", prefix, line);
+            } else {
+                LOG.info("{}{}", prefix, line);
+            }
+        });
     }
 
-    /** Takes the current findings of one member. */
+    public FindingLog(Sink sink) {
+        this.sink = sink;
+    }
+
+    /** Takes the current findings of one member's {@link Vitals}. */
     public void update(List<Health.Finding> findings, long elapsedNanos) {
-        nowNanos += elapsedNanos;
+        if (findings.isEmpty() && isQuiet()) {
+            return;
+        }
+        Map<Part, Reading> readings = new TreeMap<>();
+        for (Key key : episodes.keySet()) {
+            readings.put(
+                    key.part,
+                    Reading.well(
+                            key.part,
+                            key.subject,
+                            time -> "node " + key.subject + " has recovered (" + key.part.label() + ")"));
+        }
         for (Health.Finding finding : findings) {
-            if (Part.OUTPUT.isNamedBy(finding) || Part.MEMBERSHIP.isNamedBy(finding)) {
-                // The lines of many groups would displace others. The output reports its losses when it is back.
-                // Pending membership changes are logged where they are planned.
-                continue;
-            }
-            Logged before = byPart.get(finding.part());
-            if (before == null
-                    || nowNanos - before.nanos >= QUIET_NANOS
-                    || (finding.isProblem() && !before.finding.isProblem())) {
-                byPart.put(finding.part(), new Logged(finding, nowNanos));
-                LOG.warn("{}{}", prefix, finding.detail());
-            }
-        }
-        for (Logged logged : List.copyOf(byPart.values())) {
-            String part = logged.finding.part();
-            if (findings.stream().noneMatch(finding -> finding.part().equals(part))) {
-                byPart.remove(part);
-                LOG.info("{}node {} has recovered ({})", prefix, logged.finding.member(), part);
+            Part part = Part.valueOf(finding.part().toUpperCase(Locale.ROOT));
+            // The lines of many groups would displace others. The output reports its losses when it is back.
+            // Pending membership changes are logged where they are planned.
+            if (part != Part.OUTPUT && part != Part.MEMBERSHIP) {
+                readings.put(
+                        part,
+                        new Reading(
+                                part,
+                                finding.member().toString(),
+                                Optional.of(finding),
+                                Duration.ZERO,
+                                time -> finding.detail()));
             }
         }
+        log(readings.values(), elapsedNanos);
+    }
+
+    /** Takes the current usage of a host. */
+    public void update(NodeId host, HostUsage usage, long elapsedNanos) {
+        long before = rejectedConnections;
+        rejectedConnections =
+                usage.connections().map(ConnectionCounts::rejected).orElse(0L);
+        log(CapacityRules.of(host, usage, rejectedConnections > before), elapsedNanos);
+    }
+
+    /** Takes what a member knows of its group. Only the leader logs silent voters, and a node that takes no part says why elsewhere. */
+    public void update(MemberRules.View view, long elapsedNanos) {
+        NodeStatus status = view.status();
+        boolean leads = status.role() == Role.LEADER;
+        boolean takesPart = status.exclusion().isEmpty() && !status.voters().isEmpty();
+        if (takesPart && ledTerm > 0 && !leads) {
+            sink.write(status.leader().isEmpty(), MemberRules.lostLeadership(view, ledTerm));
+        }
+        ledTerm = leads ? status.term() : 0;
+        log(
+                MemberRules.of(view).stream()
+                        .filter(reading -> takesPart && (leads || reading.part() != Part.CONTACT))
+                        .toList(),
+                elapsedNanos);
+    }
+
+    /** Whether the last update has left nothing to follow. */
+    boolean isQuiet() {
+        return episodes.isEmpty();
+    }
+
+    /** A subject without a reading is dropped in silence. */
+    void log(Collection<Reading> readings, long elapsedNanos) {
+        nowNanos += elapsedNanos;
+        Set<Key> current = new HashSet<>();
+        for (Reading reading : readings) {
+            Key key = new Key(reading.part(), reading.subject());
+            if (reading.finding().isPresent()) {
+                warnIfDue(reading, episodes.computeIfAbsent(key, any -> new Episode(nowNanos, reading.delay())));
+                current.add(key);
+            } else if (episodes.containsKey(key) && !recovers(reading, episodes.get(key))) {
+                current.add(key);
+            }
+        }
+        episodes.keySet().retainAll(current);
+    }
+
+    private void warnIfDue(Reading reading, Episode episode) {
+        boolean isProblem = reading.finding().orElseThrow().isProblem();
+        episode.seenNanos = nowNanos;
+        if (nowNanos >= episode.dueNanos || (isProblem && !episode.wasProblem)) {
+            episode.dueNanos = nowNanos
+                    + BACKOFFS.get(Math.min(episode.lines, BACKOFFS.size() - 1)).toNanos();
+            episode.lines++;
+            episode.wasProblem = isProblem;
+            sink.write(true, reading.line().apply(Duration.ofNanos(nowNanos - episode.beganNanos)));
+        }
+    }
+
+    private boolean recovers(Reading reading, Episode episode) {
+        if (reading.part() == Part.CONNECTIONS && nowNanos - episode.seenNanos < CONNECTIONS_QUIET_NANOS) {
+            return false;
+        }
+        if (episode.lines > 0) {
+            sink.write(false, reading.line().apply(Duration.ofNanos(nowNanos - episode.beganNanos)));
+        }
+        return true;
     }
 }

@@ -12,8 +12,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
  * @param validatesFaster whether this follower was much faster at the last such command
  * @param warmupNanos see {@link LeaderWarmup}; 0 from a version that does not send it
  * @param awaitsCommits whether reads wait at this follower, or have waited since its last report
+ * @param heard the members that a leader hears, including itself; empty from a follower, or a version that does not send them
  */
 public record HealthReport(
         long appliedIndex,
@@ -42,7 +46,8 @@ public record HealthReport(
         ValidatorProbe.Sample validation,
         boolean validatesFaster,
         long warmupNanos,
-        boolean awaitsCommits) {
+        boolean awaitsCommits,
+        Set<NodeId> heard) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
 
@@ -53,6 +58,54 @@ public record HealthReport(
     private static final int MAX_FINDINGS = 24;
     private static final int MAX_DETAIL_LENGTH = 700;
     private static final int MAX_PART_LENGTH = 20;
+    private static final int MAX_HEARD = 128;
+
+    /** A report that does not say who is heard. */
+    public HealthReport(
+            long appliedIndex,
+            long logLagNanos,
+            long stateLagNanos,
+            int stateBusyPercent,
+            boolean isSlow,
+            boolean hasResigned,
+            boolean isOutvoted,
+            List<Health.Finding> findings,
+            ValidatorProbe.Sample validation,
+            boolean validatesFaster,
+            long warmupNanos,
+            boolean awaitsCommits) {
+        this(
+                appliedIndex,
+                logLagNanos,
+                stateLagNanos,
+                stateBusyPercent,
+                isSlow,
+                hasResigned,
+                isOutvoted,
+                findings,
+                validation,
+                validatesFaster,
+                warmupNanos,
+                awaitsCommits,
+                Set.of());
+    }
+
+    public HealthReport with(List<Health.Finding> newFindings, Set<NodeId> newHeard) {
+        return new HealthReport(
+                appliedIndex,
+                logLagNanos,
+                stateLagNanos,
+                stateBusyPercent,
+                isSlow,
+                hasResigned,
+                isOutvoted,
+                newFindings,
+                validation,
+                validatesFaster,
+                warmupNanos,
+                awaitsCommits,
+                newHeard);
+    }
 
     /** Whether a request is that of {@link #ask}. */
     public static boolean isRequest(ClientRequest request) {
@@ -109,6 +162,11 @@ public record HealthReport(
             out.writeBoolean(validatesFaster);
             out.writeLong(warmupNanos);
             out.writeBoolean(awaitsCommits);
+            Set<NodeId> named = heard.size() <= MAX_HEARD ? new TreeSet<>(heard) : Set.of();
+            out.writeByte(named.size());
+            for (NodeId member : named) {
+                out.writeUTF(member.value());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -132,10 +190,19 @@ public record HealthReport(
                             new ValidatorProbe.Sample(in.readLong(), in.readLong()),
                             in.readBoolean(),
                             in.available() == 0 ? 0 : in.readLong(),
-                            in.available() > 0 && in.readBoolean()));
+                            in.available() > 0 && in.readBoolean(),
+                            readHeard(in)));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }
+    }
+
+    private static Set<NodeId> readHeard(DataInputStream in) throws IOException {
+        Set<NodeId> heard = new HashSet<>();
+        for (int left = in.available() == 0 ? 0 : in.readUnsignedByte(); left > 0; left--) {
+            heard.add(NodeId.of(in.readUTF()));
+        }
+        return heard;
     }
 
     private static List<Health.Finding> readFindings(DataInputStream in) throws IOException {

@@ -3,8 +3,9 @@ package io.balsa.raft.health;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.Health;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/** The parts of a member that can be slow, hung or corrupt. */
+/** The parts of a member that a finding can name. */
 public enum Part {
     LOG("syncing its log"),
     APPLY("applying commands"),
@@ -16,9 +17,25 @@ public enum Part {
     LISTENER("calling a listener"),
     OUTPUT("writing its log output"),
     DIGEST("computing a digest"),
-    MEMBERSHIP("changing the membership");
+    MEMBERSHIP("changing the membership"),
+    HALT,
+    LEADER,
+    CONTACT,
+    NETWORK,
+    DISK,
+    STATE,
+    MEMORY,
+    MAPS,
+    CONNECTIONS,
+    CERTIFICATE,
+    SERVICE;
 
     private final String activity;
+
+    /** A part that makes no calls. */
+    Part() {
+        this("");
+    }
 
     Part(String activity) {
         this.activity = activity;
@@ -32,6 +49,12 @@ public enum Part {
     /** See {@link Health.Finding#part}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether a finding is one of {@link HostMonitor}, which all groups of the host share. */
+    public static boolean isAboutHost(Health.Finding finding) {
+        return Stream.of(DISK, STATE, MEMORY, MAPS, CONNECTIONS, CERTIFICATE, SERVICE)
+                .anyMatch(part -> part.isNamedBy(finding));
     }
 
     public boolean isNamedBy(Health.Finding finding) {

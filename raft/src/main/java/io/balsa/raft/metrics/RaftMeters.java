@@ -2,6 +2,7 @@ package io.balsa.raft.metrics;
 
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.MemberRules;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.FailureCounts;
@@ -227,10 +228,12 @@ public final class RaftMeters implements AutoCloseable {
                     "0 if this part of the node is well, 1 for a warning, and 2 for a problem",
                     null,
                     tags.and("part", part.label()),
-                    own -> own.health().findingsOf(own.id()).stream()
+                    own -> own.health().findings().stream()
                             .filter(part::isNamedBy)
+                            .filter(finding -> finding.member().equals(own.id()) || MemberRules.isAboutContact(finding))
                             .mapToInt(finding -> finding.isProblem() ? 2 : 1)
-                            .sum());
+                            .max()
+                            .orElse(0));
         }
     }
 

@@ -3,6 +3,9 @@ package io.balsa.raft.network;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.MemberRules;
+import io.balsa.raft.health.Part;
+import io.balsa.raft.health.Reading;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Health;
@@ -27,7 +30,9 @@ public record GroupSummary(
         String leader,
         List<String> voters,
         List<String> learners,
-        String problem) {
+        String problem,
+        List<String> warnings,
+        List<String> hostWarnings) {
     private static final String PART = "balsa-groups";
 
     /** The request for the list. */
@@ -46,7 +51,9 @@ public record GroupSummary(
                             group.getLeader(),
                             List.copyOf(group.getVotersList()),
                             List.copyOf(group.getLearnersList()),
-                            group.getProblem()))
+                            group.getProblem(),
+                            List.copyOf(group.getWarningsList()),
+                            List.copyOf(group.getHostWarningsList())))
                     .toList();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("the list of groups is malformed", e);
@@ -73,7 +80,13 @@ public record GroupSummary(
                 .toList();
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> {
             GroupList.Builder list = GroupList.newBuilder();
-            all.forEach(group -> list.addGroups(group.join()));
+            boolean hasHostWarnings = false;
+            for (CompletableFuture<GroupList.Group> summary : all) {
+                GroupList.Group group = summary.join();
+                list.addGroups(
+                        hasHostWarnings ? group.toBuilder().clearHostWarnings().build() : group);
+                hasHostWarnings |= group.getHostWarningsCount() > 0;
+            }
             return new ClientResponse.Answer(0, list.build().toByteArray(), false);
         });
     }
@@ -94,6 +107,17 @@ public record GroupSummary(
                 .findFirst()
                 .ifPresent(problem -> group.setProblem(problem.detail()));
         status.exclusion().ifPresent(why -> group.setProblem(why.detail()));
+        for (Health.Finding finding : findings) {
+            if (!finding.member().equals(status.id()) || finding.isProblem()) {
+                continue;
+            }
+            if (Part.isAboutHost(finding)) {
+                group.addHostWarnings(finding.detail());
+            } else {
+                group.addWarnings(finding.detail());
+            }
+        }
+        Reading.findings(MemberRules.slowNetworks(status.progress())).forEach(slow -> group.addWarnings(slow.detail()));
         return group.setTerm(status.term())
                 .setAppliedIndex(status.lastApplied())
                 .addAllVoters(names(status.configuration().allVoters()))

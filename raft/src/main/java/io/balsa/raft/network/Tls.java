@@ -1,5 +1,6 @@
 package io.balsa.raft.network;
 
+import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.tls.PeerCertificate;
 import io.balsa.raft.tls.TlsContext;
 import io.balsa.raft.tls.TlsOptions;
@@ -8,6 +9,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -98,6 +100,12 @@ public final class Tls {
     /** The files of TLS; empty for connections in plain text. */
     public Optional<TlsContext> context() {
         return context;
+    }
+
+    /** The rest of the life of this node's certificate; empty without one. May read its files. */
+    public Optional<CertificateLife> certificateLife() {
+        return context().flatMap(own -> own.ownCertificateRemains()
+                .map(rest -> new CertificateLife(rest.isNegative() ? Duration.ZERO : rest, own.endsSoon())));
     }
 
     /** Whether other machines can't read what is sent to this address. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.MemberProgress;
@@ -9,6 +10,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.MemberContacts;
 import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.logging.Log;
@@ -18,7 +20,9 @@ import io.balsa.raft.port.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +57,13 @@ final class DriverHealth {
     private final long timeoutNanos;
     private final long toleranceNanos;
     private final FollowerReports followers;
+
+    /** From any thread. */
+    final MemberContacts contacts = new MemberContacts();
+
+    private Runnable onPeriod = () -> {};
+    private Runnable onDiverged = () -> {};
+    private boolean wasOutvoted;
 
     private long submittedSequence;
     /** The last entry that carries more than the time. */
@@ -92,6 +103,12 @@ final class DriverHealth {
         this.followers = new FollowerReports(core, transport, electionTimeout.toMillis());
     }
 
+    /** Call it before the driver starts. Neither action may block. */
+    void listen(Runnable afterPeriod, Runnable whenDiverged) {
+        onPeriod = afterPeriod;
+        onDiverged = whenDiverged;
+    }
+
     void begin() {
         periodNanos = time.tickedNanos();
         polledNanos = periodNanos - POLL_NANOS;
@@ -120,6 +137,12 @@ final class DriverHealth {
 
     /** Called in each turn, after the core has had its inputs. */
     void step() {
+        if (wasOutvoted != vitals.isOutvoted()) {
+            wasOutvoted = !wasOutvoted;
+            if (wasOutvoted) {
+                onDiverged.run();
+            }
+        }
         observe();
         ledNanos = core.leader().isPresent() ? time.awakeNanos() : ledNanos;
         if (!awaitsCommits && applier.readsHaveWaited() && core.role() == Role.FOLLOWER) {
@@ -160,7 +183,20 @@ final class DriverHealth {
                 Succession.successorOfSick(vitals, hasResigned(), followers.live())
                         .ifPresent(this::resign);
             }
+        } else if (core.leader().isPresent()
+                && ofLeader.map(report -> report.heard().isEmpty()).orElse(true)) {
+            // A leader of an earlier version does not say whom it hears.
+            contacts.update(reachable(core.configuration()), periodNanos);
         }
+        onPeriod.run();
+    }
+
+    /** See {@link RaftNode#reachableMembers}. From any thread. */
+    Set<NodeId> reachable(Configuration members) {
+        return members.members().stream()
+                .filter(member ->
+                        member.equals(self) || transport.obstacle(member).isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -189,7 +225,8 @@ final class DriverHealth {
         ofOthers = followers.findings();
         HealthReport report = report();
         hasSentFindings = !report.findings().isEmpty();
-        followers.poll(report);
+        contacts.update(followers.heardBy(self), polledNanos);
+        followers.poll(report.with(report.findings(), contacts.heard()));
     }
 
     private void resign(NodeId successor) {
@@ -230,6 +267,9 @@ final class DriverHealth {
             ofOthers = followers.findings();
         } else if (core.leader().equals(Optional.of(from))) {
             ofLeader = Optional.of(report);
+            if (!report.heard().isEmpty()) {
+                contacts.update(report.heard(), time.tickedNanos());
+            }
             leaderAppliedIndex = report.appliedIndex();
             probeValidator(report.validation());
             ofOthers = report.findings().stream()
@@ -265,6 +305,7 @@ final class DriverHealth {
 
     void roleChanged(Ready.RoleChange change) {
         followers.clear();
+        contacts.update(Set.of(), time.tickedNanos());
         applier.activities().probe().forget();
         ofLeader = Optional.empty();
         ofOthers = List.of();
@@ -302,7 +343,11 @@ final class DriverHealth {
 
     /** Whether there is nothing to measure or to report, so that an idle group may sleep. */
     boolean isAtRest() {
-        return vitals.isAtRest() && (core.role() != Role.LEADER || (!hasSentFindings && followers.areSettled()));
+        return vitals.isAtRest()
+                && (core.role() != Role.LEADER
+                        || (!hasSentFindings
+                                && followers.areSettled()
+                                && contacts.heard().equals(followers.heardBy(self))));
     }
 
     /** See {@link FollowerReports#progress}. */

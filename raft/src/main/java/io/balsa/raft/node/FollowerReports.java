@@ -8,9 +8,11 @@ import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -88,6 +90,17 @@ final class FollowerReports {
         }
         followers.keySet().retainAll(heard);
         return followers.values();
+    }
+
+    /** The leader, and the live followers that have responded to it. A new leader counts silence only from its election. */
+    Set<NodeId> heardBy(NodeId leader) {
+        Set<NodeId> heard = new HashSet<>(Set.of(leader));
+        for (Follower follower : live()) {
+            if (follower.progress.matchIndex() > 0 || follower.report.isPresent()) {
+                heard.add(follower.progress.id());
+            }
+        }
+        return heard;
     }
 
     void beginPeriod(long lastApplied) {

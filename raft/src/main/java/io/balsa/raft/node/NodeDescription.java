@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
@@ -51,6 +52,7 @@ final class NodeDescription implements Cloneable {
     TaskRunner taskRunner = TaskRunner.ownThreads();
     UnaryOperator<TaskRunner> wrapRunner = UnaryOperator.identity();
     boolean daemon;
+    Optional<HostMonitor> monitor = Optional.empty();
     Optional<SnapshotBudget> snapshotBudget = Optional.empty();
     Optional<Runnable> becomeNewDisk = Optional.empty();
     Function<GroupLogs, Optional<GroupSync>> groupSyncs = unused -> Optional.empty();

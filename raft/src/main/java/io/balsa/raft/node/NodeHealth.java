@@ -2,7 +2,8 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.FindingLog;
-import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.Part;
+import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.port.ClientRequest;
@@ -11,14 +12,13 @@ import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.threads.TaskRunner;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What a sick node still does when none of its tasks runs: it logs what is wrong, tells those who ask, and sends its clients to other members.
+ * What a sick node still does when none of its tasks runs: it logs what is wrong, and sends its clients to other members.
  * Thread-safe.
  */
 final class NodeHealth {
@@ -31,7 +31,6 @@ final class NodeHealth {
     private final Vitals vitals;
     private final FindingLog log;
     private volatile Runnable stopLooks = () -> {};
-    private volatile boolean isClosed;
 
     // Used by the watchdog only.
     private boolean hasRedirected;
@@ -57,7 +56,6 @@ final class NodeHealth {
     }
 
     void close() {
-        isClosed = true;
         stopLooks.run();
     }
 
@@ -89,11 +87,42 @@ final class NodeHealth {
         return vitals.isStalled() && driver.observed().role() != Role.LEADER;
     }
 
+    /** Whether {@link #respond} must see each command. */
+    boolean screensCommands() {
+        return redirects() || vitals.isOutvoted();
+    }
+
+    /** Why nothing may be read from this member's state, if that differs from a majority's. */
+    Optional<String> divergence() {
+        return vitals.isOutvoted()
+                ? vitals.findings().stream()
+                        .filter(finding -> Part.DIGEST.isNamedBy(finding) && finding.isProblem())
+                        .map(Health.Finding::detail)
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    /** Ends the reads and watches that began before the divergence was known. */
+    void diverged() {
+        divergence().ifPresent(admission::redirectReads);
+    }
+
+    /** The result of a command comes from the leader's state too. A sole voter has no successor, and needs a command to be verified again. */
+    private boolean revealsState(ClientRequest request) {
+        return request instanceof ClientRequest.Read read
+                ? read.trace() != ReadBarrier.MARK
+                : request instanceof ClientRequest.Propose
+                        && driver.observed().configuration().allVoters().size() > 1;
+    }
+
     /** The response to a request that must not wait for the node's tasks; empty for all others. */
     Optional<ClientResponse> respond(ClientRequest request, Supplier<Optional<LeaderHint>> leader) {
-        if (HealthReport.isRequest(request)) {
-            return Optional.of(
-                    new ClientResponse.Answer(0, driver.health().report().encode()));
+        if (vitals.isOutvoted() && revealsState(request)) {
+            // With a hint, since the client may know no other member.
+            Optional<LeaderHint> other = leader.get().filter(hint -> !hint.id().equals(parts.self()));
+            return other.isPresent()
+                    ? Optional.of(new ClientResponse.NotLeader(other))
+                    : divergence().map(ClientResponse.Unavailable::new);
         }
         if (request instanceof ClientRequest.SnapshotPart && vitals.isOutvoted()) {
             return Optional.of(new ClientResponse.Unavailable("the state of node " + parts.self()
@@ -135,15 +164,5 @@ final class NodeHealth {
         }
         return Optional.of("it is " + vitals.stateActivity().orElse("catching up") + ", and has applied " + applied
                 + " of " + known + " entries; waiting longer helps");
-    }
-
-    /** A node that has stopped measures nothing. */
-    Health health() {
-        if (isClosed) {
-            return new Health(Duration.ZERO, Duration.ZERO, List.of());
-        }
-        HealthReport report = driver.health().report();
-        return new Health(
-                Duration.ofNanos(report.logLagNanos()), Duration.ofNanos(report.stateLagNanos()), report.findings());
     }
 }

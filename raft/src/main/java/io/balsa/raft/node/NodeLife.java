@@ -2,6 +2,7 @@ package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.NodeState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,6 +24,8 @@ final class NodeLife {
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
     private final AtomicReference<Throwable> haltCause = new AtomicReference<>();
     private final CompletableFuture<Void> halted = new CompletableFuture<>();
+    private volatile boolean isClosing;
+    private volatile boolean isClosed;
     /** Empty if the process may end while the node runs. */
     private final Optional<ProcessHold> hold;
 
@@ -46,6 +49,23 @@ final class NodeLife {
     /** Keeps the process running until the node has ended, unless the node is a daemon. */
     void holdProcess() {
         hold.ifPresent(ProcessHold::begin);
+    }
+
+    /** Notes that the node is being closed. It still runs during its handover. */
+    void beginToClose() {
+        isClosing = true;
+    }
+
+    /** See {@link NodeState#status}. */
+    NodeState.Status status(boolean hasKnownLeader, boolean isHostClosing) {
+        if (haltCause.get() != null) {
+            return NodeState.Status.FAILED;
+        } else if (isClosed) {
+            return NodeState.Status.STOPPED;
+        } else if (isClosing || isHostClosing) {
+            return NodeState.Status.STOPPING;
+        }
+        return hasKnownLeader ? NodeState.Status.RUNNING : NodeState.Status.STARTING;
     }
 
     boolean isRunning() {
@@ -97,6 +117,7 @@ final class NodeLife {
      * the application can choose the exit code.
      */
     void tellEnd() {
+        isClosed = true;
         tell(() -> {
             try {
                 haltCause().ifPresentOrElse(halted::completeExceptionally, () -> halted.complete(null));

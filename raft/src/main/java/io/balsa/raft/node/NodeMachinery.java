@@ -168,7 +168,8 @@ final class NodeMachinery {
                 membership,
                 () -> health.obstacle().orElseGet(missing::describe),
                 () -> vitals.lagProblem().isPresent(),
-                admission::confirm);
+                admission::confirm,
+                health::divergence);
         membership.observe(driver.observed().configuration(), false);
         rivals = new Rivals(node, hosting.groupName(), driver::observed, membership);
         if (rivals.prepare()) {
@@ -183,6 +184,10 @@ final class NodeMachinery {
         MemoryShare snapshots = budget.share(MemoryBudget.Use.SNAPSHOTS);
         snapshotWriter.ifPresent(writer -> snapshots.measure(writer::retainedBytes));
         transfer.ifPresent(present -> snapshots.measure(present::heldBytes));
+    }
+
+    String groupName() {
+        return hosting.groupName();
     }
 
     CompletableFuture<?> trimCache() {

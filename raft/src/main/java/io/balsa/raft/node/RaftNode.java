@@ -4,11 +4,14 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.HardStateStorage;
@@ -18,6 +21,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.port.PeerDirectory;
@@ -42,7 +46,6 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * One server of a Raft group, to be embedded in an application. It replicates commands to the application's {@link StateMachine} and
@@ -68,6 +71,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     final NodeMachinery machinery;
     private final RaftDriver driver;
     private final MembershipWatch membership;
+    private final HealthView health;
     /** Requests of {@link #propose} and its like, until the application has heard of the answer. */
     private final RequestTable callbacks;
 
@@ -84,6 +88,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 new NodeMachinery(description, life, exclusion -> life.tell(() -> excluded.complete(exclusion)));
         this.driver = machinery.driver;
         this.membership = machinery.membership;
+        this.health = new HealthView(this, description, life);
+        driver.health().listen(health::announce, machinery.health::diverged);
         RaftOptions options = description.options;
         this.callbacks = new RequestTable(
                 new Budget("callbacks", options.maxPendingProposals(), options.maxUncommittedBytes() * 2));
@@ -153,6 +159,10 @@ public final class RaftNode implements RaftService, AutoCloseable {
                         new ClientResponse.Unavailable(why.get().detail()));
             }
         }
+        if (HealthReport.isRequest(request)) {
+            return CompletableFuture.completedFuture(
+                    new ClientResponse.Answer(0, health.report().encode()));
+        }
         Optional<ClientResponse> direct = machinery.health.respond(request, machinery::leaderHint);
         if (direct.isPresent()) {
             return CompletableFuture.completedFuture(direct.get());
@@ -164,7 +174,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
 
     @Override
     public IntConsumer submitAll(List<ClientRequest.Propose> commands, Responses responses) {
-        if (!life.isRunning() || membership.isBarred() || machinery.health.redirects()) {
+        if (!life.isRunning() || membership.isBarred() || machinery.health.screensCommands()) {
             return RaftService.super.submitAll(commands, responses);
         }
         machinery.admission.admitAll(commands, responses);
@@ -262,7 +272,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
      *
      * @param timeout how long to wait at most
      * @throws NotReadyException when the time is over; the message names each member that can't be reached, and why. Thrown at once if the
-     *     node has halted, was closed, or takes no part in its group any more. Also thrown if the calling thread is interrupted, whose
+     *     node has halted, was closed, differs from the majority, or takes no part in its group any more. Also thrown if the calling thread is interrupted, whose
      *     interrupt status stays set
      */
     public void awaitReady(Duration timeout) {
@@ -330,10 +340,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
      * has failed.
      */
     public Set<NodeId> reachableMembers() {
-        return members().members().stream()
-                .filter(member -> member.equals(id)
-                        || description.transport.obstacle(member).isEmpty())
-                .collect(Collectors.toUnmodifiableSet());
+        return driver.health().reachable(members());
     }
 
     /** The leader that this node follows or is; empty if it knows none, or takes no part. Cheaper than {@link #status}. */
@@ -365,9 +372,19 @@ public final class RaftNode implements RaftService, AutoCloseable {
                         machinery.clientAddresses(observed.configuration().members()));
     }
 
-    /** How well this node keeps up, and which members are slow, hung or corrupt. Does not wait, even while the node hangs. */
+    /** How well this node keeps up, and what is wrong with it or other members. Does not wait, even while the node hangs. */
     public Health health() {
-        return machinery.health.health();
+        return health.health();
+    }
+
+    /** Whether the cluster works, and how many more failures it survives, as this node knew it a second ago. Sends no request, and does not wait. */
+    public ClusterHealth clusterHealth() {
+        return health.verdict();
+    }
+
+    /** Where this node is in its life cycle, and when it has last seen each member. Does not wait. */
+    public NodeState nodeState() {
+        return health.state();
     }
 
     /** Why this node takes no part in its group now; empty as long as it knows of no reason. */
@@ -406,6 +423,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
      */
     @Override
     public void close() {
+        life.beginToClose();
         boolean leads = life.isRunning() && driver.observed().role() == Role.LEADER;
         if (leads && !description.options.handoverTimeout().isZero()) {
             Handover.run(id, this, description.clock, description.options.handoverTimeout());
@@ -468,6 +486,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         machinery.tasks.stop();
         driver.peers.close();
         machinery.admission.close(reason);
+        health.stop();
     }
 
     private void closeQuietly(String what, AutoCloseable resource) {
@@ -617,6 +636,12 @@ public final class RaftNode implements RaftService, AutoCloseable {
         /** Derives the runner of the node's tasks from the {@link #dutyRunner}, which still runs its watchdog. Internal; Balsa's groups add their threads with it. */
         public Builder wrapDutyRunner(UnaryOperator<TaskRunner> value) {
             description.wrapRunner = Objects.requireNonNull(value, "wrapDutyRunner");
+            return this;
+        }
+
+        /** Adds the findings of the node's host to its own. Internal; Balsa's builders set it. */
+        public Builder monitor(HostMonitor value) {
+            description.monitor = Optional.of(value);
             return this;
         }
 

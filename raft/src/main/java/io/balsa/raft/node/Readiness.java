@@ -37,6 +37,7 @@ final class Readiness {
     private final MembershipWatch membership;
     private final Supplier<String> obstacles;
     private final BooleanSupplier lags;
+    private final Supplier<Optional<String>> divergence;
     private final LongFunction<CompletableFuture<ClientResponse>> strongRead;
 
     /**
@@ -50,7 +51,9 @@ final class Readiness {
             MembershipWatch membership,
             Supplier<String> obstacles,
             BooleanSupplier lags,
-            LongFunction<CompletableFuture<ClientResponse>> strongRead) {
+            LongFunction<CompletableFuture<ClientResponse>> strongRead,
+            Supplier<Optional<String>> divergence) {
+        this.divergence = divergence;
         this.id = id;
         this.clock = clock;
         this.life = life;
@@ -124,6 +127,9 @@ final class Readiness {
         if (!life.isRunning()) {
             throw new NotReadyException(life.whyNotRunning());
         }
+        divergence.get().ifPresent(reason -> {
+            throw new NotReadyException(reason);
+        });
         Optional<Exclusion> exclusion = membership.exclusion();
         if (exclusion.isPresent() && exclusion.get().reason() != Exclusion.Reason.WAITING) {
             throw new NotReadyException(exclusion.get().detail());

@@ -1,5 +1,6 @@
 package io.balsa.raft.port;
 
+import io.balsa.raft.core.NodeId;
 import java.util.Optional;
 
 /**
@@ -11,10 +12,14 @@ public final class CopyCheck {
 
     /** Why a node can't stand in for the others now; empty if it holds all that they do. */
     public static Optional<String> ofIncompleteCopy(NodeStatus status) {
-        return status.memory().stream()
-                .flatMap(use -> use.incomplete().stream())
+        return status.memory().flatMap(use -> ofIncompleteCopy(status.id(), use));
+    }
+
+    /** Like the other method. */
+    public static Optional<String> ofIncompleteCopy(NodeId node, MemoryUse use) {
+        return use.incomplete().stream()
                 .findFirst()
-                .map(name -> "node " + status.id() + " has an incomplete copy of the " + name
+                .map(name -> "node " + node + " has an incomplete copy of the " + name
                         + ": restart no other node until it has fetched the rest; if its log says that it has no memory for that,"
                         + " remove entries or restart it with a larger heap (-Xmx)");
     }

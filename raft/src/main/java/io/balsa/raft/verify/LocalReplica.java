@@ -181,6 +181,11 @@ public final class LocalReplica implements Divergence.Source {
         return savedRound == round;
     }
 
+    /** Whether this member's state differs from that of a majority. */
+    public boolean isOutvoted() {
+        return divergence().filter(Divergence::isOutvoted).isPresent();
+    }
+
     private void judge(Verification.Member own, long index) {
         String found = own.detail() + " at index " + index;
         if (own.status() == Verification.Status.AGREES && divergence.isPresent()) {

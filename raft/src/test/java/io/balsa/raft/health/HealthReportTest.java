@@ -39,7 +39,8 @@ class HealthReportTest {
     void everyTruncationIsRejectedAndNoChangedByteThrowsOrReachesATerminal() {
         byte[] bytes = REPORT.encode();
         // A report may end before each field that was appended later.
-        Map<Integer, Long> warmupByLength = Map.of(bytes.length - 1 - Long.BYTES, 0L, bytes.length - 1, 4L);
+        Map<Integer, Long> warmupByLength =
+                Map.of(bytes.length - 2 - Long.BYTES, 0L, bytes.length - 2, 4L, bytes.length - 1, 4L);
         for (int at = 0; at < bytes.length; at++) {
             assertThat(HealthReport.decode(Arrays.copyOf(bytes, at)).map(HealthReport::warmupNanos))
                     .isEqualTo(Optional.ofNullable(warmupByLength.get(at)));

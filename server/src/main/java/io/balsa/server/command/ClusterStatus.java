@@ -7,12 +7,14 @@ import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.network.ClientCluster;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
 import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
@@ -20,7 +22,6 @@ import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
-import io.balsa.server.events.ClusterHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -280,10 +281,10 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** How well the cluster works. Meaningful only if all members were asked. */
     ClusterHealth health() {
-        ClusterHealth health = ClusterHealth.of(statuses(), failures(), findings());
+        ClusterHealth health = HealthVerdict.of(statuses(), failures(), findings());
         return report.map(LeaderReport::note)
                 .or(this::noteOfOlderNode)
-                .map(health::withWarning)
+                .map(note -> HealthVerdict.withWarning(health, note))
                 .orElse(health);
     }
 

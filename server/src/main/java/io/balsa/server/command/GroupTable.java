@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
+import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.network.GroupSummary;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.server.CommandFailure;
@@ -120,10 +121,11 @@ final class GroupTable {
                     problems.add("group '" + group.name() + "' on " + host + " knows no leader");
                 }
             }
-            tolerances.add(working - group.voters().size() / 2 - 1);
+            tolerances.add(HealthVerdict.failureTolerance(group.voters().size(), working));
             if (replicas.keySet().containsAll(up)) {
                 groups.putIfAbsent(
-                        group.name(), new GroupSummary(group.name(), 0, 0, "", group.voters(), List.of(), ""));
+                        group.name(),
+                        new GroupSummary(group.name(), 0, 0, "", group.voters(), List.of(), "", List.of(), List.of()));
             }
         }
     }
@@ -138,6 +140,8 @@ final class GroupTable {
         try {
             for (GroupSummary group : GroupSummary.decode(list)) {
                 there.put(group.name(), group);
+                warnings.addAll(group.hostWarnings());
+                group.warnings().forEach(warning -> warnings.add("group '" + group.name() + "': " + warning));
                 groups.merge(group.name(), group, BinaryOperator.maxBy(BY_KNOWLEDGE));
                 if (!group.problem().isEmpty()) {
                     problems.add("group '" + group.name() + "' on " + host + ": " + group.problem());

@@ -1,8 +1,9 @@
 package io.balsa.server.command;
 
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
-import io.balsa.server.events.ClusterHealth;
+import io.balsa.server.json.HealthJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class HealthCommand extends OperatorCommand {
             return ExitCode.OK.code();
         }
         ClusterHealth health = view.health();
-        output.print(health.json(failures), lines(health, failures));
+        output.print(HealthJson.of(health, failures), lines(health, failures));
         view.requireHealth(failures);
         return ExitCode.OK.code();
     }

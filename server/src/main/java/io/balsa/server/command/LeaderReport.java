@@ -3,11 +3,11 @@ package io.balsa.server.command;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
-import io.balsa.server.events.ClusterHealth;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,13 +49,13 @@ record LeaderReport(NodeId via, NodeStatus leader, Set<NodeId> alive) {
             boolean isUndecided = false;
             for (NodeId member : members) {
                 long silentMillis = silentMillis(leader, member);
-                if (member.equals(leader.id()) || silentMillis < Math.min(freshMillis, ClusterHealth.SILENT_MILLIS)) {
+                if (member.equals(leader.id()) || silentMillis < Math.min(freshMillis, HealthVerdict.SILENT_MILLIS)) {
                     alive.add(member);
                 } else {
-                    isUndecided |= silentMillis < ClusterHealth.SILENT_MILLIS;
+                    isUndecided |= silentMillis < HealthVerdict.SILENT_MILLIS;
                 }
             }
-            if (!isUndecided || TimeUnit.NANOSECONDS.toMillis(nowNanos - firstNanos) > ClusterHealth.SILENT_MILLIS) {
+            if (!isUndecided || TimeUnit.NANOSECONDS.toMillis(nowNanos - firstNanos) > HealthVerdict.SILENT_MILLIS) {
                 return Optional.of(new LeaderReport(via, leader, alive));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));

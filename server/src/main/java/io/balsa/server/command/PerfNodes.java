@@ -3,9 +3,10 @@ package io.balsa.server.command;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.server.events.ClusterHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,7 @@ final class PerfNodes {
     private void sampleLinks(NodeStatus status) {
         status.configuration().members().forEach(this::samplesOf);
         for (MemberProgress follower : status.progress()) {
-            if (follower.matchIndex() > 0 && follower.silentMillis() < ClusterHealth.SILENT_MILLIS) {
+            if (follower.matchIndex() > 0 && follower.silentMillis() < HealthVerdict.SILENT_MILLIS) {
                 samplesOf(follower.id())
                         .roundTrip
                         .recordValue(TimeUnit.MILLISECONDS.toNanos(follower.roundTripMillis()));

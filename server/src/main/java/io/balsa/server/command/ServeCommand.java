@@ -10,7 +10,7 @@ import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
 import io.balsa.server.config.MonitoringConfig;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.server.events.NodeWatch;
+import io.balsa.server.events.OpenAccessNotice;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.node.HealthChecks;
@@ -116,9 +116,9 @@ public final class ServeCommand implements Callable<Integer> {
                         "node " + config.nodeId() + " takes clients at " + node.clientAddress());
                 // After the line above, also if the exclusion was known before.
                 tellExclusion(config, node);
+                OpenAccessNotice.logWhenKnown(node);
                 try (HealthChecker checks = HealthChecks.start(config, node);
-                        LeftTransactions left = NodeStart.finishTransactions(config, node);
-                        NodeWatch watch = NodeWatch.start(node, config.dataDirectory())) {
+                        LeftTransactions left = NodeStart.finishTransactions(config, node)) {
                     CompletableFuture.anyOf(stopped, node.halted(), mustStartAgain(node))
                             .get();
                 }

@@ -3,12 +3,13 @@ package io.balsa.server.command;
 import io.balsa.cap.CapReport;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.server.ExitCode;
-import io.balsa.server.events.ClusterHealth;
+import io.balsa.server.json.HealthJson;
 import io.balsa.server.json.JsonObject;
 import io.balsa.server.json.MemberJson;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ public final class StatusCommand extends OperatorCommand {
                                 .toList())
                 .with("silent", view.silent())
                 .withIf(view.report().isPresent(), "reportedByLeader", view.reported())
-                .with("health", view.health().json(OptionalInt.empty()));
+                .with("health", HealthJson.of(view.health(), OptionalInt.empty()));
     }
 
     private static Map<String, Object> json(ClusterStatus.Answer answer, ClusterStatus view) {

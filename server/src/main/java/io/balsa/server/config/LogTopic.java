@@ -27,7 +27,7 @@ public enum LogTopic {
     /** The HTTP port. */
     HTTP("io.balsa.server.http"),
     /** Leaders that come and go, missing members, and disks and quotas that are nearly full. */
-    EVENTS("io.balsa.server.events");
+    EVENTS("io.balsa.raft.health", "io.balsa.server.events");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of makes it.
     private final List<String> packages;

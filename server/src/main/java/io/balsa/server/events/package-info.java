@@ -1,5 +1,2 @@
-/**
- * The log lines for the operator of a server. They report a cluster without a leader, a node that does not answer and a full disk, and say
- * how to repair it. Begin with {@link io.balsa.server.events.ClusterEvents}.
- */
+/** The log lines that only a server writes for its operator. Those of every node come from {@code io.balsa.raft.health}. */
 package io.balsa.server.events;

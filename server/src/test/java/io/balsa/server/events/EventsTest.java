@@ -6,6 +6,9 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.health.FindingLog;
+import io.balsa.raft.health.HostUsage;
+import io.balsa.raft.health.MemberRules;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemoryUse;
@@ -13,7 +16,7 @@ import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.StateSize;
 import io.balsa.server.support.Transcript;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +49,10 @@ class EventsTest {
             Map.entry("roundTripMillis", "0"),
             Map.entry("freeDiskMegabytes", "51200"));
 
-    private ClusterEvents cluster = new ClusterEvents();
-    private RoomEvents room = new RoomEvents();
+    private final List<String> written = new ArrayList<>();
+    private FindingLog cluster;
+    private FindingLog host;
+    private int lastSecond;
     private final Map<String, String> look = new HashMap<>(USUAL);
 
     @Test
@@ -62,8 +67,10 @@ class EventsTest {
         for (String word : List.of(step.split(" ", -1))) {
             String[] setting = word.split("=", 2);
             if (word.equals("new")) {
-                cluster = new ClusterEvents();
-                room = new RoomEvents();
+                FindingLog.Sink sink = (isWarning, line) -> written.add((isWarning ? "WARN " : "INFO ") + line);
+                cluster = new FindingLog(sink);
+                host = new FindingLog(sink);
+                lastSecond = 0;
                 look.putAll(USUAL);
             } else if (setting.length == 2) {
                 assertThat(look.put(setting[0], setting[1])).as(word).isNotNull();
@@ -89,19 +96,17 @@ class EventsTest {
 
     /** The lines that the node writes when it is looked at in these seconds. */
     private List<String> linesAt(int... seconds) {
-        return Arrays.stream(seconds)
-                .boxed()
-                .flatMap(second -> {
-                    Observation now = new Observation(
-                            TimeUnit.SECONDS.toNanos(second),
-                            status(),
-                            nodes("reaches"),
-                            number("freeDiskMegabytes") << 20,
-                            100 * GIB);
-                    return Stream.concat(cluster.observe(now).stream(), room.observe(now).stream());
-                })
-                .map(event -> (event.isWarning() ? "WARN " : "INFO ") + event.text())
-                .toList();
+        written.clear();
+        Set<NodeId> silent = nodes("members");
+        silent.removeAll(nodes("reaches"));
+        HostUsage.Disk disk = new HostUsage.Disk(number("freeDiskMegabytes") << 20, 100 * GIB);
+        for (int second : seconds) {
+            long elapsedNanos = TimeUnit.SECONDS.toNanos(second - lastSecond);
+            lastSecond = second;
+            cluster.update(new MemberRules.View(status(), nodes("reaches"), silent), elapsedNanos);
+            host.update(N1, HostUsage.of(status()).with(Optional.of(disk), Optional.empty()), elapsedNanos);
+        }
+        return List.copyOf(written);
     }
 
     private NodeStatus status() {

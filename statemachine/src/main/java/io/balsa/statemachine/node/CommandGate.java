@@ -11,6 +11,7 @@ import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.PeerDirectory;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
+import io.balsa.raft.port.StateSize;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
 import io.balsa.statemachine.access.Demand;
@@ -79,6 +80,10 @@ public final class CommandGate implements PartsService {
     public void join(RaftNode node, PeerDirectory peers) {
         room.join(node, peers);
         formats.join(node::status, peers);
+    }
+
+    StateSize stateSize() {
+        return room.size();
     }
 
     /** Adds to the status of this server what Raft does not know. */

@@ -16,10 +16,13 @@ import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.node.RoleListener;
 import io.balsa.raft.port.ClientIdentity;
 import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.NodeServices;
+import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Transport;
@@ -82,7 +85,7 @@ public final class CoordinationNode implements AutoCloseable {
      *
      * @param timeout the longest time to wait
      * @throws io.balsa.raft.port.NotReadyException after the timeout, with the reason for each member that can't be reached; at once if the
-     *     node has halted, was closed or was removed from the cluster; or if the calling thread is interrupted, which it stays
+     *     node has halted, differs from the majority, was closed or was removed from the cluster; or if the calling thread is interrupted, which it stays
      */
     public void awaitReady(Duration timeout) {
         parts.sessions().awaitReady(timeout);
@@ -93,9 +96,26 @@ public final class CoordinationNode implements AutoCloseable {
         return parts.completion().apply(node.status());
     }
 
-    /** How well the node keeps up, and which members are slow, hung or corrupt. Does not wait, even while the node hangs. */
+    /** How well the node keeps up, and what is wrong with it or other members. Does not wait, even while the node hangs. */
     public Health health() {
+        parts.monitor().refresh();
         return node.health();
+    }
+
+    /** Whether the cluster works, and how many more failures it survives, as this node knew it a second ago. Sends no request, and does not wait. */
+    public ClusterHealth clusterHealth() {
+        parts.monitor().refresh();
+        return node.clusterHealth();
+    }
+
+    /** Where this node is in its life cycle, and when it has last seen each member. Does not wait. */
+    public NodeState nodeState() {
+        return node.nodeState();
+    }
+
+    /** The components that the application keeps with this node, and their health checks. */
+    public NodeServices services() {
+        return parts.monitor().services();
     }
 
     /** The memory budget of this node, with what is used of each share. */

@@ -1,5 +1,6 @@
 package io.balsa.statemachine.node;
 
+import io.balsa.raft.health.ReadBarrier;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -101,7 +102,8 @@ final class KnownRules {
      * @return completes with false if there is no leader that could tell
      */
     CompletableFuture<Boolean> refresh() {
-        return node.submit(new ClientRequest.Read(ReadConsistency.LINEARIZABLE, 0, ANY_QUERY, CONFIRMATION_MILLIS))
+        return node.submit(new ClientRequest.Read(
+                        ReadConsistency.LINEARIZABLE, 0, ANY_QUERY, CONFIRMATION_MILLIS, ReadBarrier.MARK))
                 .thenApply(response -> {
                     boolean isFresh = response instanceof ClientResponse.Answer;
                     if (isFresh && !areConfirmed) {

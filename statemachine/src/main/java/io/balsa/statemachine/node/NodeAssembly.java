@@ -9,6 +9,8 @@ import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HostMonitor;
+import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientCapacity;
 import io.balsa.raft.network.GroupClients;
@@ -20,11 +22,11 @@ import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.FailureCounts;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
-import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.Responses;
@@ -62,6 +64,7 @@ final class NodeAssembly {
             CoordinationStateMachine stateMachine,
             MemoryBudget memory,
             Verifier verifier,
+            HostMonitor monitor,
             Runnable closeAll) {}
 
     private static final Log LOG = Log.of(NodeAssembly.class);
@@ -102,7 +105,7 @@ final class NodeAssembly {
         description.story.ifPresent(stateMachine::tell);
         CommandGate commands = new CommandGate(id, service, stateMachine, memory, status -> status.withMemory(
                         MemoryReport.of(memory, stateMachine.heapUse()))
-                .withCertificate(lifeOfCertificate(tls))
+                .withCertificate(tls.certificateLife())
                 .withConnections(capacity.connections(clientLimits.maxConnections())));
         RaftService forClients = description.clientService.apply(commands);
         KnownRules rules = new KnownRules(commands, settings.dataDirectory());
@@ -133,6 +136,15 @@ final class NodeAssembly {
         transport.setMaxStateBytes(description.maxStateBytes);
         transport.setCommandFormat(FormatVersions.COMMAND);
         LocalReplica verified = replicaOf(stateMachine);
+        HostMonitor monitor = new HostMonitor(
+                parts.identity(clientAddress).nodeId(),
+                settings.dataDirectory(),
+                tls::certificateLife,
+                () -> new HostUsage(
+                        Optional.of(commands.stateSize()),
+                        MemoryUse.of(memory, List.of()),
+                        capacity.connections(clientLimits.maxConnections())),
+                ApplicationThreads.shared());
         RaftNode node =
                 parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
                         .stateMachine(new VerifiedMachine(stateMachine, verified))
@@ -141,6 +153,7 @@ final class NodeAssembly {
                         .daemon(description.daemon)
                         .clientAddress(clientAddress)
                         .memory(memory)
+                        .monitor(monitor)
                         .options(options));
         commands.join(node, transport);
         server.forwardAs(new LeaderConnections.Member(node::leader, transport, NodeSessions.GROUP, gate::forwarded));
@@ -150,9 +163,16 @@ final class NodeAssembly {
                 Verifier.start(node, verified, messages, NodeSessions.GROUP, new CoordinationMarkers(node)));
         service.node = Optional.of(verifier.before(node));
         server.tellLastIndex(() -> node.status().lastIndex());
+        parts.keep("monitor", monitor.start(messages, parts.runner()::watch));
         LOG.info("node {} of cluster {} takes clients at {}", id, settings.clusterId, clientAddress);
-        NodeSessions sessions =
-                new NodeSessions(node, settings.clusterId, clientAddress, gate, transport::groupAddressBeside, tls);
+        NodeSessions sessions = new NodeSessions(
+                node,
+                settings.clusterId,
+                clientAddress,
+                gate,
+                transport::groupAddressBeside,
+                tls,
+                verified::isOutvoted);
         return new CoordinationNode(new Running(
                 clientAddress,
                 node,
@@ -165,6 +185,7 @@ final class NodeAssembly {
                 stateMachine,
                 memory,
                 verifier,
+                monitor,
                 parts::close));
     }
 
@@ -181,11 +202,6 @@ final class NodeAssembly {
                         LocalReplica.MAX_HOLD,
                         wayOut),
                 () -> Optional.of(stateMachine));
-    }
-
-    private static Optional<CertificateLife> lifeOfCertificate(Tls tls) {
-        return tls.context().flatMap(context -> context.ownCertificateRemains()
-                .map(rest -> new CertificateLife(rest.isNegative() ? Duration.ZERO : rest, context.endsSoon())));
     }
 
     /**

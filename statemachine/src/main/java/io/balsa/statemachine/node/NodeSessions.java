@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -46,6 +47,7 @@ final class NodeSessions implements AutoCloseable {
     private final RaftService service;
     private final Function<String, Optional<HostAndPort>> memberAddresses;
     private final Tls tls;
+    private final BooleanSupplier isDiverged;
     // Guarded by this.
     /** The client of each session. The session is added when it is open. */
     private final Map<RaftClient, Optional<Session>> sessions = new HashMap<>();
@@ -67,13 +69,15 @@ final class NodeSessions implements AutoCloseable {
             String clientAddress,
             RaftService service,
             Function<String, Optional<HostAndPort>> memberAddresses,
-            Tls tls) {
+            Tls tls,
+            BooleanSupplier isDiverged) {
         this.node = node;
         this.clusterId = clusterId;
         this.clientAddress = clientAddress;
         this.service = service;
         this.memberAddresses = memberAddresses;
         this.tls = tls;
+        this.isDiverged = isDiverged;
     }
 
     /** See {@link CoordinationNode#awaitReady}. */
@@ -98,6 +102,10 @@ final class NodeSessions implements AutoCloseable {
             Session session = openNow(options, check);
             session.addListener(this::noteReadiness);
             return session;
+        }
+        if (isDiverged.getAsBoolean()) {
+            // This node does not become ready, but the others serve its sessions.
+            return openNow(options, check);
         }
         boolean isFirst = !wasReady && options.openTimeout().isEmpty();
         try {

@@ -1,6 +1,7 @@
 package io.balsa.spring.actuator;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -70,8 +72,17 @@ final class ClusterView {
     Map<String, Object> summary() {
         Map<String, Object> summary = new LinkedHashMap<>();
         node.ifPresentOrElse(own -> describe(own.status(), summary), () -> summary.put("mode", "client"));
+        node.ifPresent(own -> describeHealth(own, summary));
         summary.put("session", session.state());
         return summary;
+    }
+
+    private static void describeHealth(CoordinationNode own, Map<String, Object> summary) {
+        ClusterHealth health = own.clusterHealth();
+        summary.put("state", own.nodeState().status());
+        summary.put("verdict", health.summary(OptionalInt.empty()));
+        summary.put("problems", health.problems());
+        summary.put("warnings", health.warnings());
     }
 
     private static void describe(NodeStatus status, Map<String, Object> summary) {

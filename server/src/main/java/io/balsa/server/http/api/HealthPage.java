@@ -1,11 +1,13 @@
 package io.balsa.server.http.api;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.NodeStatus;
-import io.balsa.server.events.ClusterHealth;
 import io.balsa.server.http.ApiRequest;
 import io.balsa.server.http.NodePage;
 import io.balsa.server.http.Page;
+import io.balsa.server.json.HealthJson;
 import io.balsa.server.json.JsonWriter;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.StateClient;
@@ -36,7 +38,7 @@ final class HealthPage implements NodePage {
         return seenBy(node, client)
                 .thenApply(health -> Page.json(
                         health.isHealthy(failures) || isReport ? OK : UNAVAILABLE,
-                        JsonWriter.write(health.json(failures))));
+                        JsonWriter.write(HealthJson.of(health, failures))));
     }
 
     /** Asks all members for their status. */
@@ -53,6 +55,6 @@ final class HealthPage implements NodePage {
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(others)
                 .thenApply(done ->
-                        ClusterHealth.of(answers, failures, node.health().findings()));
+                        HealthVerdict.of(answers, failures, node.health().findings()));
     }
 }

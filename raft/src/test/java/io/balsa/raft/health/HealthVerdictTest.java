@@ -1,4 +1,4 @@
-package io.balsa.server.events;
+package io.balsa.raft.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.port.CertificateLife;
+import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.ConnectionCounts;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.LeaderHint;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What counts as a voter that works, in a cluster of five that n1 leads. */
-class ClusterHealthTest {
+class HealthVerdictTest {
     private static final NodeId N1 = NodeId.of("n1");
     private static final List<NodeId> ALL =
             Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
@@ -92,7 +93,7 @@ class ClusterHealthTest {
         assertThat(health.isHealthy(OptionalInt.empty())).isFalse();
         assertThat(health.isHealthy(OptionalInt.of(0))).isFalse();
         assertThat(health.summary(OptionalInt.empty())).startsWith("not healthy: there is no leader");
-        assertThat(ClusterHealth.of(List.of(), failures, findings).isHealthy(OptionalInt.of(0)))
+        assertThat(HealthVerdict.of(List.of(), failures, findings).isHealthy(OptionalInt.of(0)))
                 .isFalse();
     }
 
@@ -142,7 +143,7 @@ class ClusterHealthTest {
                 answers.add(status(id));
             }
         }
-        return ClusterHealth.of(answers, failures, findings);
+        return HealthVerdict.of(answers, failures, findings);
     }
 
     private NodeStatus status(NodeId id) {

@@ -1,0 +1,145 @@
+package io.balsa.raft.node;
+
+import io.balsa.raft.core.MemberProgress;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.health.HostMonitor;
+import io.balsa.raft.health.MemberContacts;
+import io.balsa.raft.health.MemberRules;
+import io.balsa.raft.health.Part;
+import io.balsa.raft.health.Reading;
+import io.balsa.raft.port.Clock;
+import io.balsa.raft.port.ClusterHealth;
+import io.balsa.raft.port.Health;
+import io.balsa.raft.port.NodeState;
+import io.balsa.raft.port.NodeStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Gathers a node's findings from its vitals, its contacts and its host, for every output. Never waits for the node's tasks. Thread-safe. */
+final class HealthView implements HostMonitor.Member {
+    private final RaftNode node;
+    private final NodeLife life;
+    private final RaftDriver driver;
+    private final MemberContacts contacts;
+    private final Optional<HostMonitor> host;
+    private final Clock clock;
+
+    HealthView(RaftNode node, NodeDescription description, NodeLife life) {
+        this.node = node;
+        this.life = life;
+        this.driver = node.machinery.driver;
+        this.contacts = driver.health().contacts;
+        this.host = description.monitor;
+        this.clock = description.clock;
+    }
+
+    /** Called by the driver while it is awake, so a group that sleeps in good health costs its host's monitor nothing. */
+    void announce() {
+        if (host.isPresent() && needsAttention()) {
+            host.get().follow(this);
+        }
+    }
+
+    void stop() {
+        host.ifPresent(monitor -> monitor.forget(this));
+        contacts.update(Set.of(), clock.nanoTime());
+    }
+
+    @Override
+    public String group() {
+        return node.machinery.groupName();
+    }
+
+    /** The only group of a host is always followed, so that it logs each lost leadership. */
+    @Override
+    public boolean needsAttention() {
+        RaftDriver.Observed now = driver.observed();
+        return group().isEmpty()
+                || ((now.role() == Role.LEADER || now.leader().isEmpty())
+                        && node.exclusion().isEmpty()
+                        && !isInFullContact());
+    }
+
+    private boolean isInFullContact() {
+        RaftDriver.Observed now = driver.observed();
+        return now.leader().isPresent()
+                && contacts.heard().containsAll(now.configuration().allVoters())
+                && driver.progress().stream().noneMatch(MemberProgress::slow);
+    }
+
+    @Override
+    public Optional<MemberRules.View> view() {
+        if (!life.isRunning()) {
+            return Optional.empty();
+        }
+        NodeStatus status = node.status();
+        return Optional.of(new MemberRules.View(
+                status,
+                node.reachableMembers(),
+                contacts.silent(status.configuration().allVoters(), clock.nanoTime())));
+    }
+
+    /** What operators get, who find out themselves which members are down. */
+    HealthReport report() {
+        HealthReport report = driver.health().report();
+        List<Health.Finding> findings = new ArrayList<>(report.findings());
+        host.ifPresent(monitor -> {
+            monitor.addWarnings(node.id(), findings);
+            for (NodeId member : node.members().members()) {
+                if (!member.name().equals(node.id().name())) {
+                    monitor.addWarnings(member, findings);
+                }
+            }
+        });
+        return report.with(findings, Set.of());
+    }
+
+    /** A node that has stopped measures nothing. */
+    Health health() {
+        if (life.hasStopped() || life.haltCause().isPresent()) {
+            return new Health(
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    life.haltCause().map(this::halt).stream().toList());
+        }
+        HealthReport report = report();
+        List<Health.Finding> findings = new ArrayList<>(report.findings());
+        if (!isInFullContact() || node.exclusion().isPresent()) {
+            view().ifPresent(view -> findings.addAll(Reading.findings(MemberRules.of(view))));
+        }
+        return new Health(Duration.ofNanos(report.logLagNanos()), Duration.ofNanos(report.stateLagNanos()), findings);
+    }
+
+    private Health.Finding halt(Throwable cause) {
+        return Part.HALT.finding(
+                node.id(),
+                true,
+                "has halted: " + Objects.requireNonNullElseGet(cause.getMessage(), cause::toString)
+                        + "; remove the cause, and restart it");
+    }
+
+    ClusterHealth verdict() {
+        NodeStatus status = node.status();
+        Set<NodeId> heard = status.leader().isEmpty() && life.isRunning() ? node.reachableMembers() : contacts.heard();
+        return HealthVerdict.seenBy(status, heard, health().findings());
+    }
+
+    NodeState state() {
+        NodeState.Status own = life.status(
+                node.leaderChanges() > 0 || node.leader().isPresent(),
+                host.filter(HostMonitor::isClosed).isPresent());
+        Map<NodeId, NodeState.Member> members = new HashMap<>();
+        node.members().members().forEach(member -> members.put(member, contacts.stateOf(member, clock.nanoTime())));
+        members.computeIfPresent(node.id(), (id, seen) -> new NodeState.Member(own, seen.lastSeen()));
+        return new NodeState(own, members);
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.raft.port;
+
+import io.balsa.raft.core.NodeId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, it has applied nearly all
+ * committed entries, it reports no problem of its own, and its copy of the eventually consistent maps is complete. Immutable.
+ *
+ * @param leader empty without a leader
+ * @param voters how many voters the cluster has
+ * @param working how many of them work
+ * @param survives how many of these may fail before the cluster stops; negative if too few work already
+ * @param problems a sentence for each voter that does not work, and for each node that rejects new clients
+ * @param warnings what may become a problem
+ */
+public record ClusterHealth(
+        Optional<NodeId> leader, int voters, int working, int survives, List<String> problems, List<String> warnings) {
+
+    public ClusterHealth {
+        Objects.requireNonNull(leader, "leader");
+        problems = List.copyOf(problems);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Whether the cluster has a leader and no problem. Warnings do not count. */
+    public boolean isHealthy() {
+        return isHealthy(OptionalInt.empty());
+    }
+
+    /**
+     * Whether the cluster has a leader and works as well as asked.
+     *
+     * @param failures how many more failures it must survive; if empty, all voters must work, and all nodes must accept clients
+     */
+    public boolean isHealthy(OptionalInt failures) {
+        return leader.isPresent() && (failures.isPresent() ? survives >= failures.getAsInt() : problems.isEmpty());
+    }
+
+    /** The verdict in one line. */
+    public String summary(OptionalInt failures) {
+        String verdict = isHealthy(failures) ? "healthy: " : "not healthy: ";
+        if (voters == 0) {
+            return verdict + "no member of a cluster answers";
+        }
+        return verdict
+                + leader.map(id -> id + " leads, ").orElse("there is no leader, ")
+                + working + " of " + voters + (voters == 1 ? " voter works" : " voters work")
+                + (leader.isEmpty() ? "" : ", " + margin())
+                + (problems.size() > voters - working ? "; a node is at its limit of client connections" : "")
+                + (failures.isPresent() && survives < failures.getAsInt()
+                        ? "; it must survive " + failures.getAsInt()
+                        : "");
+    }
+
+    private String margin() {
+        return survives <= 0
+                ? "and the cluster stops if one more fails"
+                : "and the cluster survives " + survives + " more " + (survives == 1 ? "failure" : "failures");
+    }
+}

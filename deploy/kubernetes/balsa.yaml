@@ -80,7 +80,7 @@ metadata:
   labels: {app: balsa}
 spec:
   serviceName: balsa
-  # Edit `nodes` in the ConfigMap first, and lower this number last: see "Scale and upgrade" in docs/kubernetes.md.
+  # Raise this together with `nodes` in the ConfigMap, but lower it in a later apply: see "Scale and upgrade" in docs/kubernetes.md.
   replicas: 3
   # A new cluster begins when all its nodes have met, so none may wait for another.
   podManagementPolicy: Parallel
@@ -89,6 +89,8 @@ spec:
   template:
     metadata:
       labels: {app: balsa}
+      # Raise this with each edit of the ConfigMap, so that the pods restart.
+      annotations: {config-revision: "1"}
     spec:
       terminationGracePeriodSeconds: 30
       securityContext:

@@ -399,11 +399,23 @@ public final class RaftGroup<M> implements AutoCloseable {
         }
 
         /**
+         * Like {@link #member}, for a worker: a member that replicates the state and serves its application, but never votes. List it on all
+         * nodes. The leader adds it as a learner once it runs, so it counts neither for the bootstrap nor for the quorum. Changing the role of an
+         * existing member takes {@link #followMemberList}.
+         *
+         * @throws IllegalArgumentException if the same name was added with another address or role
+         */
+        public Builder<M> worker(String nodeId, String address) {
+            settings.addWorker(nodeId, address);
+            return this;
+        }
+
+        /**
          * Makes the membership follow the {@link #member} list: edit it, and restart the nodes one at a time. Set it on all nodes. Default: off.
          *
-         * <p>The leader adds a running node without data that a majority of the voters list, and promotes it once it has been caught up and healthy
-         * for 5 s. It needs no {@link #join}. The leader removes a voter, for good, once all voters that stay have taken it off their lists, unless that
-         * would cost the quorum. {@link RaftGroup#health} says what is pending, and why.
+         * <p>The leader adds a new node as a learner; it needs no {@link #join}. It votes once a majority of the voters list it, and it has been caught up
+         * and healthy for 5 s. The leader removes a voter once all voters that stay have taken it off their lists, unless that would cost the quorum.
+         * A node that restarts without itself in its list stays as a learner until it stops. {@link RaftGroup#health} says what is pending, and why.
          */
         public Builder<M> followMemberList() {
             settings.followsList = true;
@@ -414,6 +426,9 @@ public final class RaftGroup<M> implements AutoCloseable {
          * Lets a member that has lost its data rejoin without an operator. It starts with an empty data directory, and once its former instance has
          * been silent for 10 s, it gets all data and votes again. Set it on all nodes, and only where an empty directory means that the former one is
          * lost. Default: off.
+         *
+         * <p>Such a node is ready only once it votes. Together with {@link #followMemberList}, a removed node that starts with itself in its list
+         * renames its data directory to {@code NAME.discarded-N}, and rejoins too. Each start then asks the voters about that, for up to 2 s.
          *
          * <p>With this or {@link #followMemberList}, {@link #start} on an empty directory first asks the other members, for up to 5 s. If it reaches
          * none, the node may need a second start; see {@link RaftGroup#mustStartAgain}.

@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.storage.OwnListEntry;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -21,6 +23,17 @@ final class AutoMode {
     private static final int MAX_PORT = 65_535;
 
     private AutoMode() {}
+
+    /** The listed nodes, and this instance if it has left the list but still votes. As a client, it would be missing from the quorum. */
+    static Map<String, String> withLeavingVoter(Map<String, String> listed, String nodeId, Path dataDirectory) {
+        Map<String, String> nodes = new LinkedHashMap<>(listed);
+        if (nodeId != null && dataDirectory != null && !nodes.containsKey(nodeId)) {
+            OwnListEntry.read(dataDirectory, nodeId)
+                    .filter(OwnListEntry::mayVote)
+                    .ifPresent(own -> nodes.put(nodeId, own.address().toString()));
+        }
+        return nodes;
+    }
 
     /** The mode in which an instance runs; never {@code AUTO}. */
     static BalsaProperties.Mode resolve(BalsaProperties.Mode mode, String nodeId, Map<String, String> nodes) {
@@ -80,6 +93,12 @@ final class AutoMode {
                             Bindable.mapOf(String.class, String.class),
                             new ClusterNodesText(BindHandler.DEFAULT))
                     .orElse(Map.of());
+            if (mode == BalsaProperties.Mode.AUTO) {
+                nodes = withLeavingVoter(
+                        nodes,
+                        nodeId,
+                        binder.bind("balsa.data-directory", Path.class).orElse(null));
+            }
             return resolve(mode, nodeId, nodes) == BalsaProperties.Mode.EMBEDDED;
         }
     }

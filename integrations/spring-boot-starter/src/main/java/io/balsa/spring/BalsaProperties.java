@@ -62,8 +62,9 @@ public record BalsaProperties(
     /** Resolves the mode {@code AUTO} into the properties of a node or of a client. */
     public BalsaProperties {
         if (mode == Mode.AUTO) {
-            Map<String, HostAndPort> clientAddresses = AutoMode.clientAddresses(nodes, clientPort);
-            mode = AutoMode.resolve(mode, nodeId, nodes);
+            Map<String, String> running = AutoMode.withLeavingVoter(nodes, nodeId, dataDirectory);
+            Map<String, HostAndPort> clientAddresses = AutoMode.clientAddresses(running, clientPort);
+            mode = AutoMode.resolve(mode, nodeId, running);
             if (mode == Mode.EMBEDDED) {
                 clientPort = clientAddresses.get(nodeId).port();
             } else {

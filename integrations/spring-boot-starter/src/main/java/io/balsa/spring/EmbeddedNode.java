@@ -9,6 +9,7 @@ import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.port.DiskFullException;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StorageException;
+import io.balsa.raft.storage.OwnListEntry;
 import io.balsa.statemachine.access.AuditLog;
 import io.balsa.statemachine.node.ConfiguredNodes;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -105,6 +106,7 @@ final class EmbeddedNode implements AutoCloseable {
                 new NodeProperties(
                         false,
                         false,
+                        defaults.workers(),
                         defaults.encryption(),
                         defaults.audit(),
                         more.healthCheck(),
@@ -126,7 +128,7 @@ final class EmbeddedNode implements AutoCloseable {
         CoordinationNode.Builder builder = builder();
         tracing.ifPresent(builder::tracing);
         String listenHost = properties.bindAddress().isEmpty()
-                ? HostAndPort.parse(properties.nodes().get(properties.nodeId())).host()
+                ? HostAndPort.parse(ownAddress().orElseThrow()).host()
                 : properties.bindAddress();
         List<Optional<OptionalParts.Part>> parts = List.of(
                 OptionalParts.cap(more.capKeys(), builder),
@@ -179,6 +181,15 @@ final class EmbeddedNode implements AutoCloseable {
         }
     }
 
+    /** A node that is leaving the list finds its address in its data directory. */
+    private Optional<String> ownAddress() {
+        return Optional.ofNullable(properties.nodes().get(properties.nodeId()))
+                .or(() -> Optional.ofNullable(properties.dataDirectory())
+                        .filter(any -> more.followNodeList())
+                        .flatMap(directory -> OwnListEntry.read(directory, properties.nodeId()))
+                        .map(own -> own.address().toString()));
+    }
+
     private void check() {
         Map<String, String> nodes = properties.nodes();
         String id = properties.nodeId();
@@ -187,7 +198,7 @@ final class EmbeddedNode implements AutoCloseable {
                     "Balsa is to run a node of a cluster in this application, but balsa.nodes names no node.",
                     "Name all nodes of the cluster, and which one this application is:\n" + EXAMPLE);
         }
-        if (id == null || !nodes.containsKey(id)) {
+        if (id == null || ownAddress().isEmpty()) {
             throw new StartFailure(
                     id == null
                             ? "balsa.node-id is missing: it says which node of the cluster this application is."
@@ -196,6 +207,11 @@ final class EmbeddedNode implements AutoCloseable {
                             + ", to another one in each instance, for example by the"
                             + " environment variable BALSA_NODE_ID. To run more instances than nodes, set balsa.mode=auto in all: those that are"
                             + " not listed become clients.");
+        }
+        if (!nodes.keySet().containsAll(more.workers())) {
+            throw new StartFailure(
+                    "balsa.workers is " + more.workers() + ", but balsa.nodes has only " + nodes.keySet() + ".",
+                    "List each worker in balsa.nodes too, with its address.");
         }
         if (properties.dataDirectory() == null && !properties.inMemory()) {
             throw new StartFailure(
@@ -227,7 +243,13 @@ final class EmbeddedNode implements AutoCloseable {
                         snapshot.logBytes().toBytes(), snapshot.logEntries(), snapshot.keptEntries()))
                 .maxSnapshotBytesPerSecond(snapshot.maxTransferRate().toBytes());
         TlsProperties.of(properties).ifPresent(builder::tls);
-        properties.nodes().forEach(builder::member);
+        properties.nodes().forEach((name, address) -> {
+            if (more.workers().contains(name)) {
+                builder.worker(name, address);
+            } else {
+                builder.member(name, address);
+            }
+        });
         more.metadata().forEach(builder::metadata);
         if (properties.join()) {
             builder.join();

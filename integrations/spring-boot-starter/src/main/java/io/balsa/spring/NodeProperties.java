@@ -30,6 +30,7 @@ import org.springframework.util.unit.DataSize;
  * @param followNodeList Whether the membership follows balsa.nodes: the leader adds and removes nodes when an edited list is rolled out.
  * @param restoreLostNodes Whether this node, while it leads, lets a node rejoin that has lost its data. Set it only where an empty data
  *     directory means that the old one is lost.
+ * @param workers The names in balsa.nodes of the nodes that replicate the state, but never vote.
  * @param cap The section cap of a server's configuration, which says what the node does in a partition. Needs balsa-cap.
  * @param consistency Aliases of balsa.cap.consistency. Needs balsa-cap.
  * @param faultTolerance Aliases of keys of balsa.cap: replicas, failure-detection and recovery. Needs balsa-cap.
@@ -39,6 +40,7 @@ import org.springframework.util.unit.DataSize;
 record NodeProperties(
         @DefaultValue("false") boolean followNodeList,
         @DefaultValue("false") boolean restoreLostNodes,
+        @DefaultValue Set<String> workers,
         @DefaultValue Encryption encryption,
         @DefaultValue Audit audit,
         @DefaultValue HealthCheck healthCheck,

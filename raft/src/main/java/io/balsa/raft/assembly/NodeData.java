@@ -1,19 +1,25 @@
 package io.balsa.raft.assembly;
 
+import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.HardStateStorage;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.KnownPeers;
+import io.balsa.raft.storage.StoppedNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
 
 /** The data of a node: in a data directory, or in the memory of this process. */
 public final class NodeData {
+    private static final Log LOG = Log.of(NodeData.class);
+
     private final String clusterId;
     private final NodeId id;
     private final Optional<DataDirectory> directory;
@@ -50,6 +56,32 @@ public final class NodeData {
     NodeData onNewDisk() {
         directory.orElseThrow().becomeNewDisk();
         return new NodeData(clusterId, id, directory, memory);
+    }
+
+    /** Renames the directory of a removed node, and opens an empty one under a new id. A crash in between looks like a lost disk. */
+    NodeData setAside(OpenParts parts, NodeSettings settings) {
+        DataDirectory old = directory.orElseThrow();
+        old.close();
+        parts.release(old::equals);
+        Path real;
+        try {
+            // The new data belongs on the disk to which a link leads.
+            real = old.path().toRealPath();
+        } catch (IOException e) {
+            throw new DataDirectoryException(
+                    DataDirectoryException.Reason.NOT_WRITABLE, "can't resolve " + old.path() + ": " + e, e);
+        }
+        try (StoppedNode stopped = StoppedNode.open(real, settings.encryption)) {
+            Path aside = stopped.discard();
+            LOG.warn(
+                    "node {} was removed, and is listed again, so it rejoins without its old data; delete {} once it is ready",
+                    id,
+                    aside);
+        }
+        try (DataDirectory empty = DataDirectory.openByName(real, clusterId, settings.id)) {
+            empty.becomeNewDisk();
+        }
+        return open(parts, settings, settings.dataDirectory());
     }
 
     /** The id of the node. It is not the node's name if the node came back under that name without its earlier data. */

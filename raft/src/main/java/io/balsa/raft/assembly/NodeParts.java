@@ -2,6 +2,7 @@ package io.balsa.raft.assembly;
 
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
@@ -17,15 +18,19 @@ import io.balsa.raft.network.NodeList;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.HardStateStorage;
+import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.Introduction;
 import io.balsa.raft.storage.KnownMembersFile;
 import io.balsa.raft.storage.LogKinds;
+import io.balsa.raft.storage.OwnListEntry;
 import io.balsa.raft.storage.StateKind;
 import io.balsa.raft.threads.LoopTaskRunner;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +58,8 @@ public final class NodeParts implements AutoCloseable {
     private final NetworkThreads threads;
     private final LoopTaskRunner runner;
     private NettyTransport transport;
+    /** Present if a directory with data got its mark for this start early, to ask the peers about its removal. */
+    private Optional<Lineage> probedWith = Optional.empty();
 
     /**
      * Opens a node's data directory.
@@ -72,37 +79,55 @@ public final class NodeParts implements AutoCloseable {
         NodeData opened = NodeData.open(parts, settings, settings.dataDirectory());
         this.threads = parts.keep("network threads", NetworkThreads.ofNode(name.value(), settings.quickContinuations));
         this.runner = new LoopTaskRunner(threads.taskLoop());
-        this.data = isAutomatic() && hasLostData(opened, tls) ? opened.onNewDisk() : opened;
+        this.data = isAutomatic() ? withUsableId(opened, tls) : opened;
     }
 
     private boolean isAutomatic() {
-        return settings.followsList || settings.restoresLost;
+        return settings.followsList
+                || settings.restoresLost
+                || !settings.workers().isEmpty();
     }
 
-    /** Whether the directory has never taken part, and the cluster knows another one under its id. */
-    private boolean hasLostData(NodeData opened, Supplier<Tls> tls) {
+    /** Gives the node a new id if its peers say that it has lost its data, or that it was removed although it is listed. */
+    private NodeData withUsableId(NodeData opened, Supplier<Tls> tls) {
         DataDirectory directory = opened.directory().orElse(null);
         if (directory == null || name.onNewDisk(directory.storeId()).isEmpty()) {
-            return false;
+            return opened;
         }
+        boolean hasData;
         try (HardStateStorage votes = directory.openHardState()) {
-            if (votes.load().term() > 0) {
-                return false;
-            }
+            hasData = votes.load().term() > 0;
+        }
+        if (hasData
+                && !(settings.followsList
+                        && settings.restoresLost
+                        && settings.listed().contains(name))) {
+            return opened;
         }
         NodeIdentity self = opened.identity("");
-        Introduction empty = new Introduction(
+        Introduction own = new Introduction(
                 self.storeId(),
                 directory.markStart(),
-                settings.joining || !opened.id().equals(name));
+                !hasData && (settings.onlyJoins() || !opened.id().equals(name)));
         Map<NodeId, HostAndPort> peers = settings.checkedMembers();
         peers.remove(name);
-        return new NameProbe(self, empty, list(), tls.get(), threads).isTaken(peers.values());
+        NameProbe probe = new NameProbe(self, own, list(), hasData, tls.get(), threads);
+        if (!hasData) {
+            return probe.isTaken(peers.values()) ? opened.onNewDisk() : opened;
+        }
+        peers.keySet().removeAll(settings.workers());
+        if (probe.isRemoved(peers.values(), opened.openKnownPeers())) {
+            return opened.setAside(parts, settings);
+        }
+        probedWith = Optional.of(own.lineage());
+        return opened;
     }
 
     private NodeList list() {
         return new NodeList(
-                new TreeSet<>(settings.listed().stream().map(NodeId::name).toList()), settings.followsList);
+                new TreeSet<>(
+                        settings.voters().keySet().stream().map(NodeId::name).toList()),
+                settings.followsList);
     }
 
     /** Closes everything that belongs to the node. Other parts may be added. */
@@ -174,12 +199,15 @@ public final class NodeParts implements AutoCloseable {
         // here.
         transport.listen();
         // Must come before the node starts, because the transport sends the mark to each peer when it connects.
-        data.directory().ifPresent(directory -> transport.marked(directory.markStart()));
+        data.directory().ifPresent(directory -> transport.marked(probedWith.orElseGet(directory::markStart)));
         NodeData.Storage storage = data.openStorage(parts, settings.logStorage);
         data.directory().ifPresent(directory -> kind.check(directory.path(), storage.log(), storage.snapshots()));
         NodeId id = data.id();
-        MemberPolicy policy =
-                new MemberPolicy(settings.followsList, settings.restoresLost, settings.names, settings.commands);
+        MemberPolicy policy = new MemberPolicy(
+                settings.followsList, settings.restoresLost, settings.names, settings.commands, settings.workers());
+        // The probe may have reached no peer that knows of a removal.
+        policy.setRejoinsByRestart(
+                probedWith.isPresent() && !settings.voters().keySet().equals(Set.of(name)));
         transport.setMemberCommands(policy);
         RaftNode node = keep(
                 "node",
@@ -201,10 +229,11 @@ public final class NodeParts implements AutoCloseable {
         data.directory().ifPresent(directory -> kind.recordIn(directory.path()));
         warnOfDelays(node);
         node.start();
+        if (!settings.followsList) {
+            settings.dataDirectory().ifPresent(OwnListEntry::delete);
+        }
         if (isAutomatic()) {
-            MemberReconciler reconciler =
-                    new MemberReconciler(policy, settings.listed(), node, transport, settings.clock);
-            keep("membership changes", ReconcilerThread.start(reconciler, node::status, transport.memberMessages()));
+            reconcile(node, policy);
         }
         if (id.isOnNewDisk() && node.members().isEmpty()) {
             node.status().exclusion().ifPresent(waiting -> LOG.warn("{}", waiting.detail()));
@@ -214,6 +243,22 @@ public final class NodeParts implements AutoCloseable {
                         "marks",
                         DirectoryMarks.begin(id, directory, () -> node.status().lastIndex(), transport::marked)));
         return node;
+    }
+
+    private void reconcile(RaftNode node, MemberPolicy policy) {
+        Set<NodeId> voters = settings.voters().keySet();
+        Optional<ListEntryWriter> entry = settings.dataDirectory()
+                .filter(any -> settings.followsList)
+                .map(path -> keep(
+                        "list entry",
+                        new ListEntryWriter(
+                                path, node, settings.checkedMembers().get(name), voters.contains(name))));
+        Supplier<NodeStatus> status = () -> {
+            entry.ifPresent(ListEntryWriter::update);
+            return node.status();
+        };
+        MemberReconciler reconciler = new MemberReconciler(policy, voters, node, transport, settings.clock);
+        keep("membership changes", ReconcilerThread.start(reconciler, status, transport.memberMessages()));
     }
 
     private void warnOfDelays(RaftNode node) {

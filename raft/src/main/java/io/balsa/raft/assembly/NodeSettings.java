@@ -10,6 +10,7 @@ import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.raft.storage.OwnListEntry;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class NodeSettings {
     public boolean quickContinuations;
 
     private final Map<NodeId, String> members = new TreeMap<>();
+    private final Set<NodeId> workers = new TreeSet<>();
     private final Set<NodeId> absentFounders = new TreeSet<>();
     private Map<String, Map<String, String>> metadata = Map.of();
     private Optional<Path> dataDirectory = Optional.empty();
@@ -60,10 +62,23 @@ public final class NodeSettings {
     /**
      * Adds a member.
      *
-     * @throws IllegalArgumentException if it was already added with another address
+     * @throws IllegalArgumentException if it was already added with another address or role
      */
     public void addMember(String nodeId, String address) {
-        NodeId member = NodeId.of(nodeId);
+        add(NodeId.of(nodeId), address, false);
+    }
+
+    /** Like {@link #addMember}, for a member that never votes. */
+    public void addWorker(String nodeId, String address) {
+        add(NodeId.of(nodeId), address, true);
+        workers.add(NodeId.of(nodeId));
+    }
+
+    private void add(NodeId member, String address, boolean isWorker) {
+        if (members.containsKey(member) && workers.contains(member) != isWorker) {
+            throw new IllegalArgumentException(
+                    "'" + member + "' is listed both as a voting member and as a worker; list it once");
+        }
         String earlier = members.putIfAbsent(member, Objects.requireNonNull(address, "address"));
         if (earlier != null && !earlier.equals(address)) {
             throw new IllegalArgumentException("member '" + member + "' is named twice, at " + earlier + " and at "
@@ -123,11 +138,27 @@ public final class NodeSettings {
         return new TreeSet<>(members.keySet());
     }
 
+    Set<NodeId> workers() {
+        return new TreeSet<>(workers);
+    }
+
+    /** The addresses of the listed nodes that are not workers. */
+    Map<NodeId, String> voters() {
+        Map<NodeId, String> voters = new TreeMap<>(members);
+        voters.keySet().removeAll(workers);
+        return voters;
+    }
+
+    /** Whether the node never bootstraps a group. */
+    boolean onlyJoins() {
+        return joining || !voters().containsKey(id);
+    }
+
     /**
      * Checks the settings, and parses the addresses of the members.
      *
      * @throws IllegalArgumentException if there is no place for the data, an address is malformed, two members have the same one, or this
-     *     node is not among them
+     *     node neither is among them nor is leaving them
      */
     public Map<NodeId, HostAndPort> checkedMembers() {
         if (dataDirectory.isEmpty() && memory.isEmpty()) {
@@ -145,6 +176,14 @@ public final class NodeSettings {
                         + "' have the same address, " + address + "; give each its own");
             }
         });
+        if (!workers.isEmpty() && voters().isEmpty()) {
+            throw new IllegalArgumentException("all listed nodes are workers; a cluster needs at least one voter");
+        }
+        if (followsList && !addresses.isEmpty() && !addresses.containsKey(id)) {
+            dataDirectory
+                    .flatMap(directory -> OwnListEntry.read(directory, id.name()))
+                    .ifPresent(own -> addresses.put(id, own.address()));
+        }
         if (!addresses.containsKey(id)) {
             throw new IllegalArgumentException(
                     "node '" + id + "' must be one of the members, which are " + addresses.keySet());
@@ -174,7 +213,7 @@ public final class NodeSettings {
     /** Adds the name of the cluster and the founders to the description of a node. */
     public RaftNode.Builder describe(RaftNode.Builder node) {
         return node.clusterId(clusterId)
-                .initialConfiguration(joining ? Configuration.EMPTY : Configuration.of(members))
+                .initialConfiguration(onlyJoins() ? Configuration.EMPTY : Configuration.of(voters()))
                 .unsafeFoundWithout(absentFounders);
     }
 }

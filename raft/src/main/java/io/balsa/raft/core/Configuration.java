@@ -154,6 +154,11 @@ public record Configuration(
         return new Configuration(voters, List.of(), learners, gone, known);
     }
 
+    /** Like {@link #afterJoint()}, but the voter that leaves stays as a learner. */
+    Configuration afterDemotion(NodeId voter) {
+        return new Configuration(voters, List.of(), with(learners, voter), removed, addresses);
+    }
+
     private static List<NodeId> with(List<NodeId> ids, NodeId id) {
         List<NodeId> more = new ArrayList<>(ids);
         more.add(id);

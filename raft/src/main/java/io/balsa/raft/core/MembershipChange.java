@@ -29,6 +29,16 @@ public sealed interface MembershipChange {
         }
     }
 
+    /**
+     * Makes a voter a learner. It may be the leader. If the leader changes between the two log entries of this change, the next one removes the
+     * voter instead.
+     */
+    record Demote(NodeId id) implements MembershipChange {
+        public Demote {
+            Objects.requireNonNull(id, "id");
+        }
+    }
+
     /** Removes a voter or a learner for ever. It may be the leader. */
     record Remove(NodeId id) implements MembershipChange {
         public Remove {

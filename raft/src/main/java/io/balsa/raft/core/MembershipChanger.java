@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The leader's side of membership changes (section 6 of the paper; thesis, chapter 4). Adding or removing a learner takes
@@ -15,6 +16,8 @@ final class MembershipChanger {
     private final ServerState server;
     private final Replication replication;
     private long requestId = NO_REQUEST;
+    /** The voter that the request in flight keeps as a learner. Released versions can't read a joint configuration that says so. */
+    private Optional<NodeId> demoted = Optional.empty();
 
     MembershipChanger(ServerState server, Replication replication) {
         this.server = server;
@@ -42,6 +45,9 @@ final class MembershipChanger {
                 refuse(request, Ready.Refusal.Reason.NOT_YET, whyWithoutMajority(verdict.next));
             } else {
                 requestId = request.requestId();
+                demoted = request.change() instanceof MembershipChange.Demote demote
+                        ? Optional.of(demote.id())
+                        : Optional.empty();
                 replication.appendConfiguration(verdict.next);
             }
         }
@@ -98,6 +104,8 @@ final class MembershipChanger {
             return addLearner(add, current);
         } else if (change instanceof MembershipChange.Promote promote) {
             return promote(promote.id(), current);
+        } else if (change instanceof MembershipChange.Demote demote) {
+            return current.isLearner(demote.id()) ? Verdict.of(current) : withoutVoter(demote.id(), current);
         } else if (change instanceof MembershipChange.Remove remove) {
             return remove(remove.id(), current);
         } else if (change instanceof MembershipChange.Move move) {
@@ -172,6 +180,10 @@ final class MembershipChanger {
         if (current.isLearner(id)) {
             return Verdict.of(current.withoutLearner(id));
         }
+        return withoutVoter(id, current);
+    }
+
+    private static Verdict withoutVoter(NodeId id, Configuration current) {
         if (!current.isVoter(id)) {
             return Verdict.invalid(id + " is not a member of this group");
         }
@@ -224,7 +236,7 @@ final class MembershipChanger {
             return false;
         }
         if (current.isJoint()) {
-            replication.appendConfiguration(current.afterJoint());
+            replication.appendConfiguration(demoted.map(current::afterDemotion).orElseGet(current::afterJoint));
             return false;
         }
         replication.forgetRemovedServers();
@@ -239,6 +251,7 @@ final class MembershipChanger {
      * Answers the client when this server loses its leadership. The next leader may or may not have the change in its log.
      */
     void leadershipEnded() {
+        demoted = Optional.empty();
         if (requestId != NO_REQUEST) {
             server.outbox.outcome(requestId, Ready.Outcome.Result.UNKNOWN);
             requestId = NO_REQUEST;

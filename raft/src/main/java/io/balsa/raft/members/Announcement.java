@@ -10,20 +10,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a node that follows its list sends to its peers. Each component is a line of text, and later versions may append others.
+ * What a worker, or a node that follows its list, sends to its peers. Each component is a line of text, and later versions may append others.
  *
- * @param names in the list with which the node was started
+ * @param names of the voters in the list with which the node was started
  * @param addresses of those nodes, in the same order; an unknown one is empty
  * @param dropped the names that the list lacks, of the nodes that were members when it started
  * @param voters of the cluster whose data it has; empty if it has none, and bootstraps nothing
+ * @param workers in the list. Versions without workers ignore this line, so they never promote one
  */
-record Announcement(List<String> names, List<String> addresses, List<String> dropped, List<NodeId> voters) {
+record Announcement(
+        List<String> names, List<String> addresses, List<String> dropped, List<NodeId> voters, List<String> workers) {
+    /** Whether the list has a node, in any role. */
+    boolean lists(String name) {
+        return names.contains(name) || workers.contains(name);
+    }
+
     byte[] encode() {
         return Stream.of(
                         names,
                         addresses,
                         dropped,
-                        voters.stream().map(NodeId::value).toList())
+                        voters.stream().map(NodeId::value).toList(),
+                        workers)
                 .map(line -> String.join(" ", line))
                 .collect(Collectors.joining("\n"))
                 .getBytes(UTF_8);
@@ -38,7 +46,11 @@ record Announcement(List<String> names, List<String> addresses, List<String> dro
         List<String> addresses = List.of(lines[1].split(" ", -1));
         try {
             return Optional.of(new Announcement(
-                            namesOf(parse(lines[0])), addresses, namesOf(parse(lines[2])), parse(lines[3])))
+                            namesOf(parse(lines[0])),
+                            addresses,
+                            namesOf(parse(lines[2])),
+                            parse(lines[3]),
+                            namesOf(parse(lines.length > 4 ? lines[4] : ""))))
                     .filter(decoded -> decoded.names.size() == addresses.size());
         } catch (IllegalArgumentException notAName) {
             return Optional.empty();

@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  * <p>Adding a node takes the lists of a majority of the voters, and removing it takes those of a majority of the other voters. These overlap, so
  * the same lists never do both. A voter whose list is unknown counts for neither. A list that is older than a member has not dropped it, so a
  * node that an operator has added stays until a voter restarts without it.
+ *
+ * <p>A rollout restarts the next node only when the last one is ready, and only a member can be ready. So a new node's own list suffices to make it a
+ * learner, and a voter that restarts without itself in its list stays as a learner until it stops. Learners count for no quorum.
  */
 final class MemberPlan {
     /** A member that is silent for less may only have been restarted. */
@@ -48,7 +51,7 @@ final class MemberPlan {
     private final NodeStatus leader;
     private final Configuration members;
     private final Map<NodeId, Announcement> lists;
-    /** The addresses of the running nodes that may become voters. */
+    /** The addresses of the running nodes that are learners, or may become so. */
     private final Map<NodeId, String> joining;
 
     private final MemberPolicy policy;
@@ -95,9 +98,9 @@ final class MemberPlan {
                 steps.add(restore(voter, successors));
             }
         }
-        for (String name : listedBy(members.voters())) {
+        for (String name : wanted()) {
             if (named(name, members.voters()).isEmpty()) {
-                steps.add(add(name));
+                add(name).ifPresent(steps::add);
             }
         }
         // Those that are down go first, and the leader last.
@@ -105,6 +108,30 @@ final class MemberPlan {
                 .sorted(Comparator.comparing(this::isHealthy).thenComparing(id -> id.equals(leader.id())))
                 .forEach(member -> remove(member).ifPresent(steps::add));
         return steps;
+    }
+
+    /** The nodes that a voter lists, and those that ask to join. */
+    private SortedSet<String> wanted() {
+        SortedSet<String> names = listedBy(members.voters());
+        names.addAll(policy.workers);
+        names.addAll(Announcement.namesOf(select(joining.keySet(), this::asksToJoin)));
+        return names;
+    }
+
+    /** Whether a node lists itself with a majority of the voters, so that it means this cluster. */
+    private boolean asksToJoin(NodeId id) {
+        Announcement list = lists.get(id);
+        return list != null
+                && list.lists(id.name())
+                && isMajority(
+                        select(members.voters(), voter -> list.lists(voter.name()))
+                                .size(),
+                        members.voters());
+    }
+
+    /** Whether a running node is a worker by its own list, or is not in that list. */
+    private boolean declinesToVote(NodeId id) {
+        return lists.containsKey(id) && !lists.get(id).names().contains(id.name());
     }
 
     /** The addresses of the nodes to add that this leader neither lists nor hears. Its own replacement does not list it either. */
@@ -145,29 +172,44 @@ final class MemberPlan {
                 : admit(goal, successors);
     }
 
-    private Step add(String name) {
+    private Optional<Step> add(String name) {
         String goal = "add " + name;
         List<NodeId> others = notListing(name, members.voters());
-        if (!isMajority(members.voters().size() - others.size(), members.voters())) {
-            return blocked(goal, "a majority of the voters must list it: " + describe(others, "it is not in"));
-        }
+        boolean isAgreed = isMajority(members.voters().size() - others.size(), members.voters());
         List<NodeId> learners = named(name, members.learners());
         List<NodeId> candidates = named(name, joining.keySet());
-        if (!learners.containsAll(candidates) && learners.stream().allMatch(this::isSilent)) {
+        boolean mayLearn =
+                isAgreed || policy.workers.contains(name) || candidates.stream().anyMatch(this::asksToJoin);
+        if (mayLearn && !learners.containsAll(candidates) && learners.stream().allMatch(this::isSilent)) {
             // The other cluster would add it too, and both leaders would write to its log.
             List<NodeId> rivals = select(
-                    lists.keySet(),
-                    id -> isOfOtherCluster(id) && lists.get(id).names().contains(name));
-            return rivals.isEmpty()
-                    ? admit(goal, candidates)
-                    : blocked(goal, "another cluster with the same ID lists it too: stop " + text(rivals));
+                    lists.keySet(), id -> isOfOtherCluster(id) && lists.get(id).lists(name));
+            return Optional.of(
+                    rivals.isEmpty()
+                            ? admit(goal, candidates)
+                            : blocked(goal, "another cluster with the same ID lists it too: stop " + text(rivals)));
         }
-        if (learners.isEmpty()) {
-            return blocked(goal, whyAbsent(name));
+        if (mayLearn && learners.isEmpty()) {
+            return Optional.of(blocked(goal, whyAbsent(name)));
+        }
+        if (isAgreed) {
+            return Optional.of(promote(goal, learners.get(0)));
+        }
+        boolean isProposed =
+                listedBy(members.voters()).contains(name) || listedBy(learners).contains(name);
+        return isProposed
+                ? Optional.of(blocked(
+                        goal, "a majority of the voters must list it as a voter: " + describe(others, "it is not in")))
+                : Optional.empty();
+    }
+
+    private Step promote(String goal, NodeId learner) {
+        if (declinesToVote(learner)) {
+            return blocked(goal, "its own list does not have it as a voter: restart it with the same list");
         }
         String reason = "it must catch up and stay healthy";
-        return isHealthy(learners.get(0))
-                ? due(goal, reason, new MembershipChange.Promote(learners.get(0)), SETTLE_NANOS)
+        return isHealthy(learner)
+                ? due(goal, reason, new MembershipChange.Promote(learner), SETTLE_NANOS)
                 : blocked(goal, reason);
     }
 
@@ -188,7 +230,9 @@ final class MemberPlan {
 
     private String whyAbsent(String name) {
         if (!named(name, members.removed()).isEmpty()) {
-            return "it was removed, and returns only with an empty data directory";
+            return policy.readmitsRemoved()
+                    ? "it was removed, and rejoins at its next start"
+                    : "it was removed, and returns only with an empty data directory";
         }
         return named(name, lists.keySet()).isEmpty()
                 ? "it is down or rejected, can't reach the leader, or lacks " + policy.names.follow
@@ -198,21 +242,34 @@ final class MemberPlan {
     private Optional<Step> remove(NodeId member) {
         List<NodeId> others = select(members.voters(), voter -> !voter.equals(member));
         List<NodeId> agreeing = select(notListing(member.name(), others), lists::containsKey);
+        Predicate<NodeId> keepsIt = voter -> lists.get(voter).lists(member.name());
+        if (members.isLearner(member)) {
+            agreeing = select(agreeing, keepsIt.negate());
+        } else if (!agreeing.isEmpty()
+                && (declinesToVote(member) || agreeing.stream().anyMatch(keepsIt))) {
+            return Optional.of(unlessObjected(
+                    "demote " + member,
+                    objectionToRemoval(member, others, agreeing),
+                    new MembershipChange.Demote(member)));
+        }
         boolean isDropped =
                 agreeing.stream().anyMatch(voter -> lists.get(voter).dropped().contains(member.name()));
         // A running learner does no harm, and an operator may have added it.
         if (!isDropped || (members.isLearner(member) && !isSilent(member))) {
             return Optional.empty();
         }
-        String goal = "remove " + member;
-        return Optional.of(objectionToRemoval(member, others, agreeing)
+        return Optional.of(unlessObjected(
+                "remove " + member, objectionToRemoval(member, others, agreeing), new MembershipChange.Remove(member)));
+    }
+
+    private static Step unlessObjected(String goal, Optional<String> objection, MembershipChange change) {
+        return objection
                 .map(reason -> blocked(goal, reason))
-                .orElseGet(() -> due(
-                        goal, "the lists must stay as they are", new MembershipChange.Remove(member), SETTLE_NANOS)));
+                .orElseGet(() -> due(goal, "the lists must stay as they are", change, SETTLE_NANOS));
     }
 
     private Optional<String> objectionToRemoval(NodeId member, List<NodeId> others, List<NodeId> agreeing) {
-        // Voters that leave too are never restarted with the new list, so only those that stay must all agree.
+        // Voters that leave too may never be restarted with the new list, so only those that stay must all agree.
         SortedSet<String> staying = listedBy(agreeing);
         staying.removeIf(name -> isMajority(notListing(name, agreeing).size(), agreeing));
         List<NodeId> awaited = select(others, voter -> !agreeing.contains(voter) && staying.contains(voter.name()));

@@ -1,20 +1,33 @@
 package io.balsa.raft.members;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberCommands;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** Which changes a node makes by itself while it leads, and what its messages therefore tell an operator. Thread-safe. */
 public final class MemberPolicy implements MemberCommands {
     final boolean restoresLost;
     final SettingNames names;
+    /** The names of those in this node's list. */
+    final List<String> workers;
 
     private final boolean followsList;
     private final MemberCommands manual;
     private volatile Optional<String> pending = Optional.empty();
+    private volatile boolean awaitsShrink;
+    private volatile boolean rejoinsByRestart;
 
     /** A policy whose messages name the {@code manual} commands for the changes that are not automatic. */
-    public MemberPolicy(boolean followsList, boolean restoresLost, SettingNames names, MemberCommands manual) {
+    public MemberPolicy(
+            boolean followsList,
+            boolean restoresLost,
+            SettingNames names,
+            MemberCommands manual,
+            Collection<NodeId> workers) {
+        this.workers = Announcement.namesOf(workers);
         this.followsList = followsList;
         this.restoresLost = restoresLost;
         this.names = names;
@@ -23,6 +36,46 @@ public final class MemberPolicy implements MemberCommands {
 
     public boolean followsList() {
         return followsList;
+    }
+
+    /** Whether this node's list has a worker of that name. */
+    public boolean isWorker(NodeId id) {
+        return workers.contains(id.name());
+    }
+
+    /** Whether a removed node that lists itself sets its data aside when it starts, and rejoins. */
+    boolean readmitsRemoved() {
+        return followsList && restoresLost;
+    }
+
+    /** Whether this node must restart if a peer reports its removal, because that happened before this run. */
+    public boolean rejoinsByRestart() {
+        return rejoinsByRestart;
+    }
+
+    public void setRejoinsByRestart(boolean rejoins) {
+        rejoinsByRestart = rejoins;
+    }
+
+    void setAwaitsShrink(boolean awaits) {
+        awaitsShrink = awaits;
+    }
+
+    /** Why a node that can serve is not ready yet: the next step of a rollout would cost the quorum. */
+    public Optional<String> obstacleToRollout(NodeId self, Configuration members) {
+        // A program may wait for the learner to be ready before it requests the replacement itself.
+        boolean isReplacedByOthers = restoresLost || names != SettingNames.JAVA;
+        if (isReplacedByOthers
+                && self.isOnNewDisk()
+                && members.allVoters().stream()
+                        .anyMatch(voter -> !voter.equals(self) && voter.name().equals(self.name()))) {
+            return Optional.of(
+                    "it has lost its data, and has yet to replace its former instance as a voter: " + restore(self));
+        }
+        return awaitsShrink
+                ? Optional.of("the quorum still needs voters that are leaving " + names.list
+                        + "; keep them running until the leader has demoted them")
+                : Optional.empty();
     }
 
     /** The changes that are pending, and why. */
@@ -37,8 +90,7 @@ public final class MemberPolicy implements MemberCommands {
     @Override
     public String addAny() {
         return followsList
-                ? "the leader adds it once it is in " + names.list + " of a majority of the voters, and all have "
-                        + names.follow
+                ? "the leader adds it if all nodes have " + names.follow + "; a leader of an earlier version adds no worker, and waits until the node is in " + names.list + " of a majority of the voters"
                 : manual.addAny();
     }
 
@@ -71,7 +123,7 @@ public final class MemberPolicy implements MemberCommands {
         }
         return followsList
                 ? "start it with an empty data directory if it is to be a member: it rejoins while it is in "
-                        + names.list
+                        + names.list + ", and after a removal it sets its old data aside by itself"
                 : "start it with an empty data directory: a voter then rejoins by itself, and any other node by "
                         + manual.restore(member);
     }

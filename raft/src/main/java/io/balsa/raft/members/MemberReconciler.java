@@ -57,8 +57,9 @@ public final class MemberReconciler {
     private Optional<Request> inFlight = Optional.empty();
     private List<String> pending = List.of();
     private int failures;
+    private boolean awaitsShrink = true;
 
-    /** A reconciler for a node that was started with the {@code listed} members. */
+    /** A reconciler for a node that was started with the {@code listed} voters. */
     public MemberReconciler(
             MemberPolicy policy, Collection<NodeId> listed, RaftService node, Transport transport, Clock clock) {
         this.policy = policy;
@@ -71,7 +72,7 @@ public final class MemberReconciler {
 
     /** Takes what a peer has broadcast. Never blocks. */
     public void received(NodeId from, byte[] bytes) {
-        if (policy.followsList()) {
+        if (policy.followsList() || policy.isWorker(from)) {
             Announcement.decode(bytes).ifPresent(list -> announcements.put(from, new Received(list, clock.nanoTime())));
         }
     }
@@ -87,11 +88,20 @@ public final class MemberReconciler {
         boolean isExcluded = status.exclusion()
                 .filter(why -> why.reason() != Exclusion.Reason.WAITING)
                 .isPresent();
-        if (policy.followsList() && !isExcluded) {
+        if (status.leader().isPresent()) {
+            policy.setRejoinsByRestart(false);
+        }
+        // The list of a voter counts for changes, so it is announced only if it is to be followed.
+        boolean isWorker =
+                policy.isWorker(status.id()) && !status.configuration().isVoter(status.id());
+        if ((policy.followsList() || isWorker) && !isExcluded) {
             Announcement own = describe(status);
             announcements.put(status.id(), new Received(own, now));
             broadcast.accept(own.encode());
         }
+        // Only the start is delayed: a node that has been ready stays so.
+        awaitsShrink = awaitsShrink && endsShrink(status, now);
+        policy.setAwaitsShrink(awaitsShrink);
         inFlight.filter(request -> request.response().isDone()).ifPresent(this::complete);
         List<Step> steps = List.of();
         if (!isExcluded) {
@@ -114,10 +124,26 @@ public final class MemberReconciler {
         }
     }
 
+    /**
+     * Whether this node is the last to restart with a list whose voters are no majority yet. Once it is ready, the rollout is complete, and the
+     * others may be stopped.
+     */
+    private boolean endsShrink(NodeStatus status, long now) {
+        List<NodeId> voters = status.configuration().allVoters();
+        return policy.followsList()
+                && 2 * listed.size() <= voters.size()
+                && Announcement.namesOf(voters).containsAll(listed)
+                && voters.stream()
+                        .map(announcements::get)
+                        .allMatch(received -> received == null
+                                ? now - startNanos <= EXPIRY_NANOS
+                                : Set.copyOf(received.announcement().names()).equals(Set.copyOf(listed)));
+    }
+
     private Announcement describe(NodeStatus status) {
         if (dropped.isEmpty()) {
             dropped = Optional.of(Announcement.namesOf(status.configuration().members()).stream()
-                    .filter(name -> !listed.contains(name))
+                    .filter(name -> !listed.contains(name) && !policy.workers.contains(name))
                     .toList());
         }
         List<NodeId> voters = status.configuration().allVoters();
@@ -128,7 +154,7 @@ public final class MemberReconciler {
         List<String> addresses = listed.stream()
                 .map(name -> transport.addressOf(NodeId.of(name)).orElse(""))
                 .toList();
-        return new Announcement(listed, addresses, dropped.orElseThrow(), voters);
+        return new Announcement(listed, addresses, dropped.orElseThrow(), voters, policy.workers);
     }
 
     /** A leader without the setting reports nothing, so its followers do. */
@@ -154,6 +180,9 @@ public final class MemberReconciler {
             lists.put(id, received.announcement());
             addresses.putIfAbsent(id, transport.addressOf(id).orElse(""));
         });
+        if (!policy.followsList()) {
+            lists.keySet().removeAll(leader.configuration().allVoters());
+        }
         MemberPlan plan = new MemberPlan(leader, lists, addresses, policy);
         plan.strangers().forEach(transport::tryAddress);
         return plan.steps();
@@ -176,11 +205,13 @@ public final class MemberReconciler {
         if (done instanceof MembershipChange.AddLearner add && add.id().isOnNewDisk()) {
             LOG.warn("node {} has lost its data, and is let back in: it now gets all data", add.id());
         } else if (done instanceof MembershipChange.AddLearner add) {
-            LOG.info("node {} was added as a learner, since a majority of the voters list it", add.id());
+            LOG.info("node {} was added as a learner", add.id());
         } else if (done instanceof MembershipChange.Replace replace) {
             LOG.info("node {} has all data again, and votes", replace.learner());
         } else if (done instanceof MembershipChange.Promote promote) {
             LOG.info("node {} has caught up, and votes", promote.id());
+        } else if (done instanceof MembershipChange.Demote demote) {
+            LOG.info("node {} no longer votes", demote.id());
         } else if (done instanceof MembershipChange.Remove remove) {
             LOG.info("node {} was removed", remove.id().value());
         }

@@ -35,8 +35,13 @@ public final class ReconcilerThread implements MemberMessages.Receiver, AutoClos
             MemberReconciler reconciler, Supplier<NodeStatus> status, MemberMessages messages) {
         ReconcilerThread started = new ReconcilerThread(reconciler, messages);
         messages.receive(TOPIC, started);
+        // The first tick decides whether the node may be ready.
+        started.tick(status);
         Future<?> unused = started.thread.scheduleWithFixedDelay(
-                () -> started.tick(status), 0, MemberReconciler.PERIOD_NANOS, TimeUnit.NANOSECONDS);
+                () -> started.tick(status),
+                MemberReconciler.PERIOD_NANOS,
+                MemberReconciler.PERIOD_NANOS,
+                TimeUnit.NANOSECONDS);
         return started;
     }
 

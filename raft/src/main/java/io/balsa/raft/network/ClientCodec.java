@@ -317,6 +317,9 @@ public final class ClientCodec {
         } else if (change instanceof MembershipChange.Promote promote) {
             builder.setPromote(ClientRequestFrame.Promote.newBuilder()
                     .setNodeId(promote.id().value()));
+        } else if (change instanceof MembershipChange.Demote demote) {
+            builder.setDemote(
+                    ClientRequestFrame.Demote.newBuilder().setNodeId(demote.id().value()));
         } else if (change instanceof MembershipChange.Remove remove) {
             builder.setRemove(
                     ClientRequestFrame.Remove.newBuilder().setNodeId(remove.id().value()));
@@ -349,6 +352,7 @@ public final class ClientCodec {
             }
             case PROMOTE ->
                 new MembershipChange.Promote(nodeId(frame.getPromote().getNodeId()));
+            case DEMOTE -> new MembershipChange.Demote(nodeId(frame.getDemote().getNodeId()));
             case REMOVE -> new MembershipChange.Remove(nodeId(frame.getRemove().getNodeId()));
             case REPLACE ->
                 new MembershipChange.Replace(

@@ -145,9 +145,11 @@ final class Introductions {
                 || list.names().isEmpty()) {
             return verdict;
         }
+        String name = self.nodeId().name();
+        boolean makesWorkerVote = theirs.contains(name) && !list.names().contains(name);
         boolean conflicts = groups.areFounding()
                 ? !theirs.equals(list.names())
-                : groups.areJoining() && !theirs.containsAll(list.names());
+                : groups.areJoining() && (makesWorkerVote || !theirs.containsAll(list.names()));
         return conflicts ? BootstrapVerdict.OTHER_LIST : verdict;
     }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.adapter.NodeIdentity;
 import io.balsa.raft.proto.Hello;
 import io.balsa.raft.proto.HelloReply;
 import io.balsa.raft.storage.Introduction;
+import io.balsa.raft.storage.KnownPeers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,14 +17,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Asks the peers of a node without data, before it starts, whether its ID belongs to another data directory. A running node can't change its ID, so
+ * Asks the peers of a node, before it starts, whether its ID was removed or belongs to another data directory. A running node can't change its ID, so
  * it would need a second start if it learned that from its own connections. For one use.
  */
 public final class NameProbe {
     private static final long TIMEOUT_MILLIS = 5_000;
+
+    /** Every restart may wait this long, if most peers hang. */
+    private static final long REMOVAL_TIMEOUT_MILLIS = 2_000;
 
     private final Hello hello;
     private final Tls tls;
@@ -31,23 +37,62 @@ public final class NameProbe {
     private final CompletableFuture<Boolean> isTaken = new CompletableFuture<>();
 
     /** A probe with the handshake that the node itself would send. */
-    public NameProbe(NodeIdentity self, Introduction directory, NodeList list, Tls tls, NetworkThreads threads) {
+    public NameProbe(
+            NodeIdentity self,
+            Introduction directory,
+            NodeList list,
+            boolean hasData,
+            Tls tls,
+            NetworkThreads threads) {
         // A peer may have rejoined under another ID than the list has.
         this.hello =
                 list.addTo(PeerHandshake.hello(self, directory, "", self.nodeId(), ProtocolVersions.CURRENT).toBuilder()
                         .clearWantedNodeId()
-                        .setFounding(!directory.joining()));
+                        .setFounding(!hasData && !directory.joining()));
         this.tls = tls;
         this.threads = threads;
     }
 
     /** Whether a peer rejects the ID for good. Waits until one does, or all have responded or failed, for at most 5 s. */
     public boolean isTaken(Collection<HostAndPort> peers) {
+        return probe(
+                peers,
+                TIMEOUT_MILLIS,
+                new Outcome(
+                        reply -> reply.getVerdict() == HelloReply.Verdict.OTHER_DIRECTORY
+                                || reply.getVerdict() == HelloReply.Verdict.REMOVED,
+                        Integer.MAX_VALUE));
+    }
+
+    /**
+     * Whether a peer knows of a committed entry that has removed the ID. A peer on another data directory than the known one may belong to another
+     * cluster, and is no evidence. Also stops waiting once half of the peers have accepted the ID.
+     */
+    public boolean isRemoved(Collection<HostAndPort> peers, KnownPeers known) {
+        return probe(
+                peers,
+                REMOVAL_TIMEOUT_MILLIS,
+                new Outcome(
+                        reply -> reply.getVerdict() == HelloReply.Verdict.REMOVED && !isOfStranger(reply, known),
+                        (peers.size() + 1) / 2));
+    }
+
+    private static boolean isOfStranger(HelloReply reply, KnownPeers known) {
+        try {
+            return known.isStranger(
+                    FrameChecks.nodeId(reply.getNodeId()), reply.getStoreId().toByteArray());
+        } catch (MalformedFrameException e) {
+            return true;
+        }
+    }
+
+    private boolean probe(Collection<HostAndPort> peers, long timeoutMillis, Outcome outcome) {
         CompletableFuture<?> unused = all(peers.stream().map(peer -> threads.resolve(peer.host())
-                        .thenCompose(addresses -> all(Arrays.stream(addresses).map(address -> ask(peer, address))))))
+                        .thenCompose(addresses ->
+                                all(Arrays.stream(addresses).map(address -> ask(peer, address, outcome))))))
                 .whenComplete((done, failure) -> isTaken.complete(false));
         try {
-            return isTaken.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return isTaken.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -64,10 +109,10 @@ public final class NameProbe {
 
     // The close future reports every outcome.
     @SuppressWarnings("FutureReturnValueIgnored")
-    private CompletableFuture<Void> ask(HostAndPort peer, InetAddress address) {
+    private CompletableFuture<Void> ask(HostAndPort peer, InetAddress address, Outcome outcome) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         HandshakeDialer handshake = new HandshakeDialer(
-                hello, ProtocolVersions.CURRENT, Handshake.MAX_FRAME_BYTES, TIMEOUT_MILLIS, new Outcome());
+                hello, ProtocolVersions.CURRENT, Handshake.MAX_FRAME_BYTES, TIMEOUT_MILLIS, outcome);
         Channel channel = Dialer.connect(
                         threads.nextLoop(),
                         new InetSocketAddress(address, peer.port()),
@@ -81,15 +126,25 @@ public final class NameProbe {
     }
 
     private final class Outcome implements HandshakeDialer.Outcome {
+        private final Predicate<HelloReply> isEvidence;
+        private final AtomicInteger missingWelcomes;
+
+        Outcome(Predicate<HelloReply> isEvidence, int sufficientWelcomes) {
+            this.isEvidence = isEvidence;
+            this.missingWelcomes = new AtomicInteger(sufficientWelcomes);
+        }
+
         @Override
         public ChannelHandler onWelcome(ChannelHandlerContext context, Handshake.Welcome welcome) {
+            if (missingWelcomes.decrementAndGet() == 0) {
+                isTaken.complete(false);
+            }
             return null;
         }
 
         @Override
         public void onVerdict(HelloReply reply, String text) {
-            if (reply.getVerdict() == HelloReply.Verdict.OTHER_DIRECTORY
-                    || reply.getVerdict() == HelloReply.Verdict.REMOVED) {
+            if (isEvidence.test(reply)) {
                 isTaken.complete(true);
             }
         }

@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * The list with which a server was started.
  *
- * @param names including its own
+ * @param names of the voters in it
  * @param isFollowed whether the membership follows the lists, so that the server joins a cluster that exists without it
  */
 public record NodeList(Set<String> names, boolean isFollowed) {

@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.MemberCommands;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,16 +22,17 @@ final class ListCheck {
      * Describes the difference for people.
      *
      * @param listed the members that the caller names; empty if it names none
-     * @param members the members by the data of the server
+     * @param stored the members by the data of the server
      * @param isFounded whether the server has taken part in its group
      */
     static Optional<String> describe(
             NodeId self,
             String clusterId,
             Configuration listed,
-            Configuration members,
+            Configuration stored,
             boolean isFounded,
             MemberCommands commands) {
+        Configuration members = withoutWorkers(stored, commands);
         if (listed.isEmpty() || members.isEmpty() || names(listed).equals(names(members))) {
             return Optional.empty();
         }
@@ -48,6 +50,15 @@ final class ListCheck {
                         : difference
                                 + "; it was started with these before, and one of them may have founded the cluster since; correct the"
                                 + " list, or delete the data directory of this node to begin another cluster: it holds no data yet");
+    }
+
+    /** The initial configuration lacks the listed workers. */
+    private static Configuration withoutWorkers(Configuration members, MemberCommands commands) {
+        List<NodeId> learners = members.learners().stream()
+                .filter(id -> !(commands instanceof MemberPolicy policy && policy.isWorker(id)))
+                .toList();
+        return new Configuration(
+                members.voters(), members.outgoingVoters(), learners, members.removed(), members.addresses());
     }
 
     private static String changes(Configuration listed, Configuration members, MemberCommands commands) {

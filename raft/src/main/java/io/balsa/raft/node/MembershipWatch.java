@@ -3,6 +3,7 @@ package io.balsa.raft.node;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.KnownMembers;
 import io.balsa.raft.port.MemberCommands;
@@ -34,6 +35,7 @@ final class MembershipWatch {
     private final Optional<Founding> founding;
     private final Consumer<Exclusion> onExcluded;
     private final ExclusionTexts texts;
+    private final MemberCommands commands;
     // At most one for each peer that this server connects to.
     private final Map<NodeId, Refusal> refusals = new TreeMap<>();
     /** Peers that accept this server's connections. */
@@ -71,6 +73,7 @@ final class MembershipWatch {
         this.self = self;
         this.founding = founding;
         this.onExcluded = onExcluded;
+        this.commands = commands;
         this.texts = new ExclusionTexts(self, clusterId, commands);
         this.barred = isWaiting();
     }
@@ -111,6 +114,11 @@ final class MembershipWatch {
     /** Whether the server must neither vote, campaign, lead nor acknowledge. */
     boolean isBarred() {
         return barred;
+    }
+
+    /** See {@link MemberPolicy#obstacleToRollout}. */
+    synchronized Optional<String> obstacleToRollout() {
+        return commands instanceof MemberPolicy policy ? policy.obstacleToRollout(self, members) : Optional.empty();
     }
 
     /** See {@link Founding#takeJoin}. */
@@ -209,6 +217,12 @@ final class MembershipWatch {
 
     /** See {@link io.balsa.raft.port.Transport.Receiver#onRefused}. */
     void refused(NodeId peer, Refusal refusal) {
+        if (refusal.kind() == Refusal.Kind.REMOVED
+                && !refusal.byStranger()
+                && commands instanceof MemberPolicy policy
+                && policy.rejoinsByRestart()) {
+            mustStartAgain = true;
+        }
         boolean isNews = update(() -> {
             friends.remove(peer);
             Refusal before = refusals.put(peer, refusal);

@@ -54,6 +54,10 @@ final class MissingMembers {
             return "a new cluster begins when all its members have met once, and it has yet to meet "
                     + String.join(", ", missing) + WAY_OUT;
         }
+        Optional<String> rollout = membership.obstacleToRollout();
+        if (rollout.isPresent() && now.leader().isPresent()) {
+            return rollout.get();
+        }
         String leader = now.leader()
                 .map(there -> "it gets no answer from the leader, node " + there)
                 .orElse("there is no leader");

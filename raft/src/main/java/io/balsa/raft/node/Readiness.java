@@ -109,7 +109,9 @@ final class Readiness {
         CompletableFuture<ClientResponse> question = strongRead.apply(patienceNanos);
         while (clock.nanoTime() - askedNanos < patienceNanos) {
             try {
-                return question.get(LOOK_NANOS, TimeUnit.NANOSECONDS) instanceof ClientResponse.Answer;
+                return question.get(LOOK_NANOS, TimeUnit.NANOSECONDS) instanceof ClientResponse.Answer
+                        // Only now does the node know the current members.
+                        && membership.obstacleToRollout().isEmpty();
             } catch (TimeoutException e) {
                 requireTakingPart();
             } catch (ExecutionException e) {

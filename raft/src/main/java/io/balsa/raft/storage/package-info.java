@@ -23,6 +23,7 @@
  * <tr><td>{@code state}<td>the store of a state on disk, and its checkpoints<td>{@link io.balsa.raft.storage.StoreDirectory}
  * <tr><td>{@code state-kind}<td>the kind of state that ran last<td>{@link io.balsa.raft.storage.StateKind}
  * <tr><td>{@code founders}<td>the members with which the server began, until the log or a snapshot names others<td>{@code MembersFile}
+ * <tr><td>{@code list-entry}<td>the address of a node that follows its list<td>{@link io.balsa.raft.storage.OwnListEntry}
  * <tr><td>{@code log/mark}<td>the durable mark<td>{@code DurableMark}
  * <tr><td>{@code log/*.segment}, {@code log/*.cq4}<td>log entries<td>{@code SegmentFiles}, {@code LogRecord}, {@link
  *     io.balsa.raft.port.EntryBytes}

@@ -61,6 +61,12 @@ class EveryMajorityRandomTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void alsoWhenVotersAreDemoted() {
+        search(-FIRST_SEED - SEEDS, SEEDS, 1, EveryMajorityRandomTest::isFromRemovedServer);
+    }
+
     /** n1 has an uncommitted removal of the learner n4. A later leader promoted n4, which now needs the vote of n1. */
     @Test
     void aLearnerWhoseRemovalWasDroppedIsElected() {

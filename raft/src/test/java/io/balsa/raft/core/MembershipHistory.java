@@ -15,6 +15,9 @@ import java.util.function.Predicate;
  * <p>One seed decides everything, and a {@link SafetyChecker} checks each step. After each move all servers run.
  */
 final class MembershipHistory {
+    /** Only with negative seeds, so that those which have found a fault keep their histories. */
+    private final boolean demotes;
+
     private final SplittableRandom random;
     private final SafetyChecker checker = SafetyChecker.withoutTrace();
     private final CoreCluster cluster;
@@ -22,6 +25,7 @@ final class MembershipHistory {
 
     /** Elects a leader, starts a membership change, and plays this many further moves. */
     MembershipHistory(long seed, int moves) {
+        demotes = seed < 0;
         random = new SplittableRandom(seed);
         cluster = new CoreCluster(drawOptions(), checker);
         checker.watch(cluster);
@@ -135,6 +139,9 @@ final class MembershipHistory {
         List<MembershipChange> changes = new ArrayList<>();
         changes.add(new MembershipChange.Remove(draw(group.members())));
         changes.add(new MembershipChange.Remove(leader.id()));
+        if (demotes) {
+        changes.add(new MembershipChange.Demote(draw(group.voters())));
+        }
         if (!group.learners().isEmpty()) {
             changes.add(new MembershipChange.Promote(draw(group.learners())));
             changes.add(new MembershipChange.Replace(draw(group.voters()), draw(group.learners())));

@@ -421,6 +421,8 @@ final class SafetyChecker implements ClusterObserver {
             return group.isLearner(add.id());
         } else if (change instanceof MembershipChange.Promote promote) {
             return group.isVoter(promote.id());
+        } else if (change instanceof MembershipChange.Demote demote) {
+            return group.isLearner(demote.id());
         } else if (change instanceof MembershipChange.Remove remove) {
             return group.removed().contains(remove.id());
         } else if (change instanceof MembershipChange.Replace replace) {

@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the leader n1 changes by itself. A digit stands for a node, and the letters a and b for n3 on new disks. */
+/** What the leader n1 changes by itself. A digit stands for a node, and the letters a and b for n3 on new disks. The workers of a list follow a w. */
 @Tag("case-38")
 class MemberReconcilerTest {
     private static final int SETTLE_TICKS = (int) (MemberPlan.SETTLE_NANOS / MemberReconciler.PERIOD_NANOS);
 
     private final List<MembershipChange> requested = new ArrayList<>();
     private final Map<NodeId, String> onNewDisks = new TreeMap<>();
-    private MemberPolicy policy = new MemberPolicy(true, false, SettingNames.SPRING, MemberCommands.TOOL);
+    private MemberPolicy policy = new MemberPolicy(true, false, SettingNames.SPRING, MemberCommands.TOOL, List.of());
     private CompletableFuture<ClientResponse> response = new CompletableFuture<>();
     private Role role = Role.LEADER;
     private String silent = "";
@@ -55,6 +55,14 @@ class MemberReconcilerTest {
                 : symbols.chars().mapToObj(MemberReconcilerTest::id).toList();
     }
 
+    private static List<NodeId> votersOf(String list) {
+        return ids(list.split("w", -1)[0]);
+    }
+
+    private static List<NodeId> workersOf(String list) {
+        return ids((list + "w").split("w", -1)[1]);
+    }
+
     private void start(String list) {
         Transport transport = new ForwardingTransport(new LocalTransport(new LocalNetwork(), id('1'))) {
             @Override
@@ -66,7 +74,7 @@ class MemberReconcilerTest {
             requested.add(((ClientRequest.ChangeMembership) request).change());
             return response;
         };
-        reconciler = new MemberReconciler(policy, ids(list), node, transport, () -> nanos);
+        reconciler = new MemberReconciler(policy, votersOf(list), node, transport, () -> nanos);
     }
 
     /**
@@ -118,11 +126,16 @@ class MemberReconcilerTest {
 
     private Announcement announcement(String list, Configuration group) {
         String[] fields = list.substring(2).split(":", -1);
-        List<String> names = Announcement.namesOf(ids(fields[0]));
+        List<String> names = Announcement.namesOf(votersOf(fields[0]));
         List<String> dropped = new ArrayList<>(Announcement.namesOf(group.members()));
-        dropped.removeAll(Announcement.namesOf(ids(fields[0] + addedSinceStart)));
+        dropped.removeAll(Announcement.namesOf(ids(fields[0].replace("w", "") + addedSinceStart)));
         List<NodeId> voters = fields.length > 1 ? ids(fields[1]) : group.voters();
-        return new Announcement(names, names, dropped, list.charAt(1) == '+' ? List.of() : voters);
+        return new Announcement(
+                names,
+                names,
+                dropped,
+                list.charAt(1) == '+' ? List.of() : voters,
+                Announcement.namesOf(workersOf(fields[0])));
     }
 
     private void assertOutcome(String change, String pending) {
@@ -139,9 +152,26 @@ class MemberReconcilerTest {
                     """
             # members | own list | other lists | silent | sick | change | pending
             123    | 123  | 2=123                         | 3 |   |               | nothing
-            123    | 123  | 2=123 3=123 4+1234            |   |   |               | nothing
+            123    | 123  | 2=123 3=123 4+1234            |   |   | AddLearner n4 | add n4
+            123/4  | 123  | 2=123 3=123 4=1234            |   |   |               | not in balsa.nodes of n1, n2, n3
+            123    | 123  | 2=123 3=123 4+145             |   |   |               | nothing
+            123    | 123  | 2=123 3=123 4+123             |   |   |               | nothing
+            123    | 123  | 4+123w4 5=5w4:5               |   |   |               | lists it too: stop n5
+            123    | 123  | 2=123 3=123 4+123w4           |   |   | AddLearner n4 | add n4
+            123    | 123w4| 2=123w4 3=123w4               |   |   |               | add n4 (it is down
+            123/4  | 123w4| 2=123w4 3=123w4 4=123w4       |   |   |               | nothing
+            123/4  | 123w4| 2=123w4 3=123w4               | 4 |   |               | nothing
+            123/4  | 123  | 2=123 3=123w4                 | 4 |   |               | still in balsa.nodes of n3
+            123/4  | 1234 | 2=1234 3=1234 4=123w4         |   |   |               | its own list
+            1234   | 123w4| 2=123w4 3=123w4 4=123w4       |   |   | Demote n4     | demote n4
+            1234   | 123w4| 2=123w4 3=123w4               | 4 |   | Demote n4     | demote n4
+            1234   | 1234 | 2=1234 3=1234 4=123w4         |   |   |               | nothing
+            123/4  | 124w3| 2=124w3 3=124w3               |   | 4 |               | its replacement must vote first
+            12345  | 123  | 2=123 3=123 4=123 5=123       |   |   | Demote n4     | demote n5
+            12345  | 12345| 2=123 3=123 4=123 5=123       |   |   |               | still in balsa.nodes of n1
+            123/45 | 123  | 2=123 3=123 4=123 5=123       |   |   |               | nothing
             1      | 123  | 2+123                         |   |   | AddLearner n2 | add n3 (it is down
-            123    | 1234 | 2=123 4+1234                  |   |   |               | not in balsa.nodes of n2, and n3 must run with balsa.follow-node-list
+            123/4  | 1234 | 2=123 4=1234                  |   |   |               | not in balsa.nodes of n2, and n3 must run with balsa.follow-node-list
             123    | 123  | 2=1234 3=1234 4+1234          |   |   | AddLearner n4 | add n4
             123    | 1234 | 2=1234 4=1234:4               |   |   |               | another cluster
             123    | 1234 | 2=1234 4=1234:5               |   |   |               | another cluster
@@ -178,6 +208,7 @@ class MemberReconcilerTest {
             String pending) {
         silent = silentOnes;
         sick = sickOnes;
+        policy = new MemberPolicy(true, false, SettingNames.SPRING, MemberCommands.TOOL, workersOf(own));
         start(own);
         tick(3 * SETTLE_TICKS, members, lists);
         assertOutcome(change, pending);
@@ -200,12 +231,37 @@ class MemberReconcilerTest {
             """)
     void aLostMemberRejoinsAndListsAreIgnored(
             String members, String waiting, String silentOnes, String change, String pending) {
-        policy = new MemberPolicy(false, true, SettingNames.JAVA, MemberCommands.TOOL);
+        policy = new MemberPolicy(false, true, SettingNames.JAVA, MemberCommands.TOOL, List.of());
         ids(waiting).forEach(id -> onNewDisks.put(id, "host:1"));
         silent = silentOnes;
         start("124");
         tick(3 * SETTLE_TICKS, members, "2=124 4+124");
         assertOutcome(change, pending);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "123, 1, 2=1 3=1, false",
+        "1234, 12, 2=12 3=12 4=12, false",
+        "1/23, 1, 2=1 3=1, true",
+        "123, 1, 2=123 3=1, true",
+        "123, 1, 3=1, true",
+        "12345, 123, 2=123 3=123 4=123 5=123, true"
+    })
+    void theLastNodeOfAShrinkIsReadyOnceTheQuorumNeedsNoLeavingVoter(
+            String members, String own, String lists, boolean isReady) {
+        start(own);
+        tick(SETTLE_TICKS, members, lists);
+        assertThat(policy.obstacleToRollout(id('1'), Configuration.EMPTY).isEmpty())
+                .isEqualTo(isReady);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"123, , a, false", "12a, 123, , false", "12a, , , true", "12, , a, true"})
+    void aNodeOnANewDiskIsReadyOnceNoQuorumCountsItsFormerInstance(
+            String voters, String outgoing, String learners, boolean isReady) {
+        Configuration members = new Configuration(ids(voters), ids(outgoing), ids(learners), List.of(), Map.of());
+        assertThat(policy.obstacleToRollout(id('a'), members).isEmpty()).isEqualTo(isReady);
     }
 
     @Test

@@ -208,11 +208,12 @@ final class RandomFrames {
     }
 
     private MembershipChange change() {
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(6)) {
             case 0 -> new MembershipChange.AddLearner(nodeId(), random.nextBoolean() ? "" : "host:7101");
             case 1 -> new MembershipChange.Promote(nodeId());
             case 2 -> new MembershipChange.Remove(nodeId());
             case 3 -> new MembershipChange.Move(nodeId(), "host:7102");
+            case 4 -> new MembershipChange.Demote(nodeId());
             default -> new MembershipChange.Replace(nodeId(), nodeId());
         };
     }

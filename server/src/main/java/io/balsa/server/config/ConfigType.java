@@ -8,7 +8,7 @@ enum ConfigType {
     PEER_PORT("port, 1 to 65535"),
     CLIENT_PORT("port, 1 to 65535, or 0 for any free port"),
     DURATION("duration like `100ms`, `2s` or `1m30s`, up to `10m`"),
-    ROLE("`coordinator`"),
+    ROLE("`coordinator` or `worker`"),
     FLAG("`true` or `false`"),
     LOG_STORAGE("`segment`, `segment-cached`, `segment-padded` or `chronicle`"),
     ATTEMPTS("integer, at least 1"),

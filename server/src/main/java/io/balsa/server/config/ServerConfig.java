@@ -8,6 +8,7 @@ import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.raft.storage.OwnListEntry;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.DurationFormat;
 import io.balsa.server.EnvironmentVariables;
@@ -29,7 +30,7 @@ import java.util.function.UnaryOperator;
  * @param bindAddress the address on which it listens
  * @param clientPort the port for clients; 0: one that the system chooses
  * @param clientAddress the host by which clients reach it
- * @param nodes all voting members, including this node. A node that joins may list only some of them
+ * @param nodes all members, including this node. A node that joins may list only some of them
  * @param join whether it waits to be added to a cluster
  * @param followNodeList whether the membership follows the lists of the nodes
  * @param restoreLostNodes whether it lets nodes back in that have lost their data, while it leads
@@ -76,12 +77,20 @@ public record ServerConfig(
     private static final long MIN_TRANSFER_RATE = 1 << 10;
     private static final long MIN_STATE_BYTES = 1 << 20;
 
+    /** What the list says about a member. */
+    public enum Role {
+        COORDINATOR,
+        WORKER,
+        /** This node itself, if it is no longer listed. Its data directory has its address. */
+        LEAVING
+    }
+
     /**
      * A member of the cluster.
      *
      * @param metadata shown to operators; health reads the key {@code zone}
      */
-    public record Member(NodeId id, String address, int port, Map<String, String> metadata) {
+    public record Member(NodeId id, String address, int port, Role role, Map<String, String> metadata) {
         public Member {
             metadata = Map.copyOf(metadata);
         }
@@ -142,6 +151,9 @@ public record ServerConfig(
     private static ServerConfig read(ConfigTree tree) {
         List<Member> nodes = readNodes(tree);
         NodeId nodeId = required(tree, ConfigKey.NODE_ID.path(), ConfigValue::nodeId);
+        if (nodes.stream().noneMatch(node -> node.id().equals(nodeId))) {
+            readLeaving(tree, nodeId).ifPresent(nodes::add);
+        }
         Member self = nodes.stream()
                 .filter(node -> node.id().equals(nodeId))
                 .findFirst()
@@ -184,6 +196,13 @@ public record ServerConfig(
                 .filter(node -> node.id().equals(nodeId))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private static Optional<Member> readLeaving(ConfigTree tree, NodeId id) {
+        return tree.value(ConfigKey.NODE_DATA_DIRECTORY.path())
+                .filter(any -> withDefault(tree, ConfigKey.CLUSTER_FOLLOW_NODE_LIST, ConfigValue::flag))
+                .flatMap(value -> OwnListEntry.read(value.directory(), id.name()))
+                .map(own -> new Member(id, own.address().host(), own.address().port(), Role.LEAVING, Map.of()));
     }
 
     private static Optional<TlsOptions> readTls(ConfigTree tree) {
@@ -311,11 +330,15 @@ public record ServerConfig(
                     required(tree, idPath, ConfigValue::nodeId),
                     required(tree, ConfigKey.NODES_ADDRESS.path(i), ConfigValue::host),
                     required(tree, portPath, value -> value.port(1)),
+                    optional(tree, ConfigKey.NODES_ROLE.path(i), ServerConfig::readRole, Role.COORDINATOR),
                     tree.texts(ConfigKey.NODES_METADATA.path(i)));
-            tree.value(ConfigKey.NODES_ROLE.path(i)).ifPresent(ServerConfig::checkRole);
             checkUnique(tree, seen, node.id(), idPath, "'" + node.id() + "'");
             checkUnique(tree, seen, node.endpoint(), portPath, "the address " + node.endpoint());
             nodes.add(node);
+        }
+        if (nodes.stream().allMatch(node -> node.role() == Role.WORKER)) {
+            throw valueAt(tree, ConfigKey.NODES_ROLE.path(0))
+                    .wrong("all nodes are workers; at least one must be a coordinator");
         }
         return nodes;
     }
@@ -327,13 +350,14 @@ public record ServerConfig(
         }
     }
 
-    private static void checkRole(ConfigValue role) {
-        switch (role.text()) {
-            case "coordinator" -> {}
+    private static Role readRole(ConfigValue role) {
+        return switch (role.text()) {
+            case "coordinator" -> Role.COORDINATOR;
+            case "worker" -> Role.WORKER;
             case "leader", "follower", "candidate" ->
-                throw role.wrong("'" + role.text() + "' is elected, not configured; expected coordinator, or no role");
-            default -> throw role.wrong("'" + role.text() + "' is not a role; expected coordinator");
-        }
+                throw role.wrong("'" + role.text() + "' is elected, not configured; expected coordinator or worker");
+            default -> throw role.wrong("'" + role.text() + "' is not a role; expected coordinator or worker");
+        };
     }
 
     private static ConfigValue valueAt(ConfigTree tree, String path) {

@@ -92,8 +92,15 @@ public final class NodeStart {
             builder.restoreLostMembers();
         }
         for (ServerConfig.Member member : config.nodes()) {
+if (member.role() == ServerConfig.Role.LEAVING) {
+continue;
+}
             builder.metadata(member.id().value(), member.metadata());
-            builder.member(member.id().value(), member.endpoint());
+            if (member.role() == ServerConfig.Role.COORDINATOR) {
+                builder.member(member.id().value(), member.endpoint());
+} else {
+                builder.worker(member.id().value(), member.endpoint());
+            }
         }
         for (String absent : absentFounders) {
             if (config.nodes().stream().noneMatch(member -> member.id().value().equals(absent))

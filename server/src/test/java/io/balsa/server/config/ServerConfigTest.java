@@ -89,7 +89,11 @@ class ServerConfigTest {
                         0,
                         "public.example",
                         List.of(new ServerConfig.Member(
-                                NodeId.of("n1"), "::1", 7101, Map.of("rack", "12", "zone", "a"))),
+                                NodeId.of("n1"),
+                                "::1",
+                                7101,
+                                ServerConfig.Role.COORDINATOR,
+                                Map.of("rack", "12", "zone", "a"))),
                         Duration.ofMillis(20),
                         Duration.ofMillis(40),
                         Duration.ofMinutes(10),

@@ -215,7 +215,7 @@ public final class SimulatedRollouts implements EditedLists.Followed {
             return node.submit(request);
         };
         MemberReconciler reconciler = new MemberReconciler(
-                new MemberPolicy(true, true, SettingNames.JAVA, MemberCommands.TOOL),
+                new MemberPolicy(true, true, SettingNames.JAVA, MemberCommands.TOOL, List.of()),
                 lists.get(nameOf(node.id())),
                 checked,
                 transport,

@@ -54,7 +54,7 @@ final class ClusterView {
                         + "; mend the cause and start the application again")
                 .or(() -> node.filter(CoordinationNode::mustStartAgain)
                         .map(own -> "node " + own.id()
-                                + " has lost its data; restart the application, so that it can rejoin"));
+                                + " has lost its data or was removed; restart the application, so that it can rejoin"));
     }
 
     /** The failure of a future; empty if it has not failed. */

@@ -49,8 +49,10 @@ final class RestoredNode {
      */
     RestoredNode(ServerConfig config, Optional<Configuration> former, Optional<NodeId> chosen) {
         this.config = config;
-        this.members = withAddresses(former.orElseGet(() -> Configuration.of(
-                config.nodes().stream().map(ServerConfig.Member::id).toList())));
+        this.members = withAddresses(former.orElseGet(() -> Configuration.of(config.nodes().stream()
+                .filter(node -> node.role() != ServerConfig.Role.WORKER)
+                .map(ServerConfig.Member::id)
+                .toList())));
         this.self = memberNamed(config.nodeId(), members.members());
         this.first = chosen.map(name -> memberNamed(name, members.voters()))
                 .orElse(members.voters().get(0));

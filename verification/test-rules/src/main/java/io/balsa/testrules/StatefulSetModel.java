@@ -43,7 +43,7 @@ public final class StatefulSetModel implements AutoCloseable {
 
     /** Starts pods without waiting until they are ready. */
     public interface Image {
-        /** Starts one whose list has a character per ordinal: v for a voter, w for a worker, and - for an unlisted node. */
+        /** Starts one whose list has a character per ordinal: v for a voter, and w for a worker. */
         Pod start(int ordinal, String list, Path volume) throws Exception;
     }
 

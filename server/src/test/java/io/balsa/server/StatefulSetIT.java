@@ -51,13 +51,16 @@ class StatefulSetIT {
             this.ordinal = ordinal;
             httpAddress = "127.0.0.1:" + ports.get(10 + ordinal);
             boolean isReleased = isMixed && ordinal == 0;
-            StringBuilder yaml = new StringBuilder("cluster: {id: main, follow_node_list: true, restore_lost_nodes: true}\n"
-                    + "node: {id: n" + ordinal + ", data_directory: '" + volume + "', client_port: " + ports.get(5 + ordinal) + "}\n"
-                    + "monitoring: {metrics: {endpoints: ['" + httpAddress + "']}}\nnodes:\n");
+            StringBuilder yaml =
+                    new StringBuilder("cluster: {id: main, follow_node_list: true, restore_lost_nodes: true}\n"
+                            + "node: {id: n" + ordinal + ", data_directory: '" + volume + "', client_port: "
+                            + ports.get(5 + ordinal) + "}\n"
+                            + "monitoring: {metrics: {endpoints: ['" + httpAddress + "']}}\nnodes:\n");
             for (int i = 0; i < list.length(); i++) {
                 boolean votes = list.charAt(i) == 'v';
                 if (votes || !isReleased) {
-                    yaml.append("  - {id: n" + i + ", address: 127.0.0.1, port: " + ports.get(i) + (votes ? "}\n" : ", role: worker}\n"));
+                    yaml.append("  - {id: n" + i + ", address: 127.0.0.1, port: " + ports.get(i)
+                            + (votes ? "}\n" : ", role: worker}\n"));
                 }
             }
             Path file = Files.writeString(directory.resolve("n" + ordinal + ".yaml"), yaml);
@@ -74,7 +77,8 @@ class StatefulSetIT {
                 // A released leader would not add it yet.
                 lead(1);
             }
-            HttpURLConnection probe = (HttpURLConnection) URI.create("http://" + httpAddress + "/readyz").toURL().openConnection();
+            HttpURLConnection probe = (HttpURLConnection)
+                    URI.create("http://" + httpAddress + "/readyz").toURL().openConnection();
             try {
                 return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
             } catch (IOException restarting) {
@@ -86,17 +90,23 @@ class StatefulSetIT {
 
         @Override
         public void write(String value) {
-            Cli.runAt(clientAddress(ordinal), "kv", "put", "tea", value, "--timeout", "1m").succeeded();
+            Cli.runAt(clientAddress(ordinal), "kv", "put", "tea", value, "--timeout", "1m")
+                    .succeeded();
         }
 
         @Override
         public String read() {
-            return Cli.runAt(clientAddress(ordinal), "kv", "get", "tea", "--timeout", "1m").succeeded().strip();
+            return Cli.runAt(clientAddress(ordinal), "kv", "get", "tea", "--timeout", "1m")
+                    .succeeded()
+                    .strip();
         }
 
         @Override
         public String members() {
-            return view.status().map(NodeStatus::configuration).map(members -> members.allVoters().toString() + members.learners()).orElse("");
+            return view.status()
+                    .map(NodeStatus::configuration)
+                    .map(members -> members.allVoters().toString() + members.learners())
+                    .orElse("");
         }
 
         @Override
@@ -107,7 +117,9 @@ class StatefulSetIT {
     }
 
     private void lead(int ordinal) {
-        await().until(() -> Cli.runAt(clientAddress(ordinal), "leader", "transfer", "--to", "n" + ordinal).exitCode() == 0);
+        await().until(() -> Cli.runAt(clientAddress(ordinal), "leader", "transfer", "--to", "n" + ordinal)
+                        .exitCode()
+                == 0);
     }
 
     @ParameterizedTest

@@ -62,7 +62,10 @@ class ApplicationRolloutTest {
 
         @Override
         public boolean isReady() {
-            return context.getBean("balsaHealthIndicator", HealthIndicator.class).health().getStatus().equals(Status.UP);
+            return context.getBean("balsaHealthIndicator", HealthIndicator.class)
+                    .health()
+                    .getStatus()
+                    .equals(Status.UP);
         }
 
         @Override
@@ -92,7 +95,8 @@ class ApplicationRolloutTest {
     @Tag("full")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void aStatefulSetScalesAndReplacesItsVolumes(Policy policy, String mode) throws Exception {
-        try (StatefulSetModel set = new StatefulSetModel(policy, directory, (ordinal, list, volume) -> start(mode, ordinal, list, volume))) {
+        try (StatefulSetModel set = new StatefulSetModel(
+                policy, directory, (ordinal, list, volume) -> start(mode, ordinal, list, volume))) {
             set.bootstrap();
             set.replaceVolumes();
             set.scaleUpAndDown();
@@ -105,7 +109,8 @@ class ApplicationRolloutTest {
 
     @Test
     void aWorkerMustBeOneOfTheNodes() {
-        TestApplications.single().withPropertyValues("balsa.workers=n7").run(context ->
-                assertThat(context).getFailure().hasStackTraceContaining("balsa.workers is [n7]"));
+        TestApplications.single()
+                .withPropertyValues("balsa.workers=n7")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("balsa.workers is [n7]"));
     }
 }

@@ -90,7 +90,9 @@ public final class MemberPolicy implements MemberCommands {
     @Override
     public String addAny() {
         return followsList
-                ? "the leader adds it if all nodes have " + names.follow + "; a leader of an earlier version adds no worker, and waits until the node is in " + names.list + " of a majority of the voters"
+                ? "the leader adds it if all nodes have " + names.follow
+                        + "; a leader of an earlier version adds no worker, and waits until the node is in "
+                        + names.list + " of a majority of the voters"
                 : manual.addAny();
     }
 

@@ -140,7 +140,7 @@ final class MembershipHistory {
         changes.add(new MembershipChange.Remove(draw(group.members())));
         changes.add(new MembershipChange.Remove(leader.id()));
         if (demotes) {
-        changes.add(new MembershipChange.Demote(draw(group.voters())));
+            changes.add(new MembershipChange.Demote(draw(group.voters())));
         }
         if (!group.learners().isEmpty()) {
             changes.add(new MembershipChange.Promote(draw(group.learners())));

@@ -92,13 +92,13 @@ public final class NodeStart {
             builder.restoreLostMembers();
         }
         for (ServerConfig.Member member : config.nodes()) {
-if (member.role() == ServerConfig.Role.LEAVING) {
-continue;
-}
+            if (member.role() == ServerConfig.Role.LEAVING) {
+                continue;
+            }
             builder.metadata(member.id().value(), member.metadata());
             if (member.role() == ServerConfig.Role.COORDINATOR) {
                 builder.member(member.id().value(), member.endpoint());
-} else {
+            } else {
                 builder.worker(member.id().value(), member.endpoint());
             }
         }

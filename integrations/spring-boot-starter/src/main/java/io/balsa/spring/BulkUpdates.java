@@ -4,30 +4,37 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.hibernate.engine.spi.SessionImplementor;
 
 /** The latest updates that one thread has run outside of a flush, in any session. They change rows behind its entities. Thread-safe. */
 final class BulkUpdates {
-    private static final int MAX_STATEMENTS = 256;
+    static final int MAX_STATEMENTS = 256;
+
     private static final int MAX_LENGTH = 4096;
     private static final WeakIdentityMap<Thread, BulkUpdates> ALL = new WeakIdentityMap<>();
     private static final AtomicLong CLOCK = new AtomicLong();
 
     private final Deque<Run> runs = new ArrayDeque<>();
 
-    /**
-     * @param bound the statement with the values of its parameters, if they are known
-     * @param transaction from {@link RowWriters}, or null
-     * @param lock under which it ran, or null
-     */
-    record Run(
-            String sql,
-            AtomicReference<String> bound,
-            long time,
-            TransactionOutcome outcome,
-            String transaction,
-            Held lock) {}
+    /** One execution. On PostgreSQL, {@link BulkUpdateListener} fills in its result before its transaction commits. */
+    static final class Run {
+        static final int UNKNOWN = -1;
+
+        final String sql;
+        final long time = CLOCK.incrementAndGet();
+        final TransactionOutcome outcome = TransactionOutcome.current();
+        /** Null without a lock. */
+        final Held lock = CurrentLock.innermostLock();
+
+        List<TableWrites> tables = List.of();
+        int rows = UNKNOWN;
+        /** The statement with the values of its parameters. */
+        String bound = "";
+
+        private Run(String sql) {
+            this.sql = sql;
+        }
+    }
 
     static BulkUpdates ofThread() {
         return ALL.getOrCreate(Thread.currentThread(), BulkUpdates::new);
@@ -40,26 +47,16 @@ final class BulkUpdates {
 
     /** Only on its own thread. */
     void add(String statement, SessionImplementor session) {
-        TransactionOutcome outcome = TransactionOutcome.current();
-        Run last = runs.peekLast();
-        String sql = shortened(statement);
-        Run run = new Run(
-                sql,
-                new AtomicReference<>(sql),
-                CLOCK.incrementAndGet(),
-                outcome,
-                last != null && last.outcome == outcome && !outcome.isCommitted
-                        ? last.transaction
-                        : RowWriters.currentTransaction(session),
-                CurrentLock.innermostLock());
-        add(run);
-        if (run.transaction != null && sql.contains("?")) {
-            BoundValues.ofNextStatement(session, text -> run.bound.set(shortened(text)));
+        Run run = new Run(shortened(statement));
+        if (RowWriters.areKnown(session)) {
+            BulkUpdateListener.of(session).beforeUpdate(run, new SqlText(statement));
         }
+        add(run);
     }
 
-    private static String shortened(String sql) {
-        return sql.substring(0, Math.min(sql.length(), MAX_LENGTH));
+    /** An expression that is cut off may depend on the old value. */
+    static String shortened(String sql) {
+        return sql.length() <= MAX_LENGTH ? sql : sql.substring(0, MAX_LENGTH) + SqlText.OLD_VALUE;
     }
 
     private synchronized void add(Run run) {

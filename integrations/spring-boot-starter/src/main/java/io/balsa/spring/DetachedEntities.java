@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -27,6 +29,8 @@ import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.event.spi.PostUpdateEvent;
 import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.Type;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -91,7 +95,8 @@ final class DetachedEntities
             TransactionOutcome writtenIn =
                     write != null && EntityRefresh.updatesAllColumns(persister) ? write.outcome : null;
             long time = writtenIn != null && writtenIn.isCommitted ? Math.max(readTime, write.row.time()) : readTime;
-            return OwnUpdates.since(time, reader, readUnder, lock, writtenIn);
+            return OwnUpdates.since(
+                    time, reader, readUnder, lock, writtenIn != null && write.isFlushed ? writtenIn : null);
         }
 
         boolean isMerged() {
@@ -124,6 +129,7 @@ final class DetachedEntities
     private static final class Write {
         final TransactionOutcome outcome = TransactionOutcome.current();
         RowState row;
+        boolean isFlushed;
 
         Write(RowState row) {
             this.row = row;
@@ -259,6 +265,7 @@ final class DetachedEntities
             remember(event.getEntity(), event.getId(), new RowState(event.getPersister(), event.getState()));
             Origin origin = originOf(event.getEntity());
             origin.onCommit(new Write(origin.read));
+            origin.write.isFlushed = true;
         }
     }
 
@@ -268,7 +275,7 @@ final class DetachedEntities
         if (origin != null && event.getState() != null) {
             Write write = origin.pending();
             write.row = new RowState(origin.persister, event.getState());
-            write.outcome.flushedTypes.add(origin.persister.getRootEntityName());
+            write.isFlushed = true;
         }
     }
 
@@ -319,19 +326,19 @@ final class DetachedEntities
         RowState read = origin.committed();
         RowState current = RowState.of(persister, entity);
         List<Integer> conflicts = staleAttributes(entity, managed, session)
-                .filter(i -> persister.getPropertyTypes()[i].isCollectionType()
-                        // Two equal numbers may be two increments.
-                        || read.changesAt(i, before, session).stream()
+                // Two equal numbers may be two increments.
+                .filter(i -> read.changesAt(i, before, session).stream()
                                 .anyMatch(change -> change.isNumber() && persister.getValue(entity, i) != null)
                         || current.differsAt(i, before, session))
                 .filter(i -> !origin.ownUpdates(lock)
                         .explain(read, before, i, id, read.differsAt(i, current, session), session))
                 .boxed()
                 .toList();
-        if (!conflicts.isEmpty()) {
-            StaleMerge merge = new StaleMerge(session, managed, stored, id, read, before, conflicts, lock);
+        OptionalInt collection = staleCollection(entity, managed, session);
+        if (!conflicts.isEmpty() || collection.isPresent()) {
+            StaleMerge merge = new StaleMerge(session, managed, stored, id, read, before, conflicts, collection, lock);
             if (!CallersTransaction.isActive()) {
-                throw merge.failure(conflicts.get(0));
+                throw merge.failure(collection.orElseGet(() -> conflicts.get(0)));
             }
             TransactionSynchronizationManager.registerSynchronization(merge);
         }
@@ -359,7 +366,9 @@ final class DetachedEntities
         try (SessionImplementor reader = PersistenceContexts.openReader(persister.getFactory())) {
             Object id = persister.getFactory().getPersistenceUnitUtil().getIdentifier(entity);
             Object row = Hibernate.unproxy(reader.find(persister.getMappedClass(), id));
-            return row != null && staleAttributes(entity, row, reader).findAny().isEmpty();
+            return row != null
+                    && staleAttributes(entity, row, reader).findAny().isEmpty()
+                    && staleCollection(entity, row, reader).isEmpty();
         } catch (RuntimeException e) {
             // The method may not need the database.
             LOG.debug("can't read the row of an argument", e);
@@ -367,17 +376,42 @@ final class DetachedEntities
         }
     }
 
-    /** The indexes of the attributes that an entity has read differently from its managed copy. */
+    /** The indexes of the attributes that an entity has read differently from its managed copy, without collections. */
     private static IntStream staleAttributes(Object entity, Object managed, SessionImplementor session) {
         Origin origin = originOf(entity);
         RowState stored = originOf(managed).committed();
         EntityPersister persister = origin.persister;
-        Object[] attributes = persister.getValues(entity);
-        return IntStream.range(0, attributes.length)
-                .filter(i -> attributes[i] instanceof PersistentCollection<?> collection
-                        ? !origin.isMerged() && isStale(collection, persister.getValue(managed, i), session)
-                        : persister.getPropertyUpdateability()[i]
-                                && origin.committed().differsAt(i, stored, session));
+        return IntStream.range(0, persister.getPropertyTypes().length)
+                .filter(i -> persister.getPropertyUpdateability()[i]
+                        && origin.committed().differsAt(i, stored, session));
+    }
+
+    /** The index of the first attribute that is a stale collection, or embeds one. */
+    private static OptionalInt staleCollection(Object entity, Object managed, SessionImplementor session) {
+        Origin origin = originOf(entity);
+        EntityPersister persister = origin.persister;
+        return origin.isMerged()
+                ? OptionalInt.empty()
+                : firstStale(
+                        persister.getPropertyTypes(),
+                        persister.getValues(entity),
+                        i -> persister.getValue(managed, i),
+                        session);
+    }
+
+    private static OptionalInt firstStale(
+            Type[] types, Object[] detached, IntFunction<Object> managed, SessionImplementor session) {
+        return IntStream.range(0, types.length)
+                .filter(i -> (types[i] instanceof ComponentType embeddable && AttributeValues.isKnown(detached[i]))
+                        ? firstStale(
+                                        embeddable.getSubtypes(),
+                                        embeddable.getPropertyValues(detached[i]),
+                                        j -> embeddable.getPropertyValues(managed.apply(i))[j],
+                                        session)
+                                .isPresent()
+                        : detached[i] instanceof PersistentCollection<?> collection
+                                && isStale(collection, managed.apply(i), session))
+                .findFirst();
     }
 
     /** Merging the inverse side of an association writes nothing, unless it removes orphans. */
@@ -416,6 +450,7 @@ final class DetachedEntities
             RowState read,
             RowState before,
             List<Integer> conflicts,
+            OptionalInt staleCollection,
             Held lock)
             implements TransactionSynchronization {
         @Override
@@ -426,6 +461,9 @@ final class DetachedEntities
             session.flush();
             if (wasDeleted(managed)) {
                 return;
+            }
+            if (staleCollection.isPresent()) {
+                throw failure(staleCollection.getAsInt());
             }
             try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
                 Object row = Hibernate.unproxy(reader.find(stored.persister.getMappedClass(), id));

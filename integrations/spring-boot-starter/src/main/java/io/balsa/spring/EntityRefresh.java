@@ -226,6 +226,9 @@ final class EntityRefresh {
                 && AttributeValues.areEmbeddables(type, current[i], stored)) {
             return mergeEmbeddable(name, (CompositeType) type, i, loaded, current, stored);
         }
+        if (type.isComponentType() && isRemovable(name, type, loaded[i], stored)) {
+            return false;
+        }
         boolean isOverwritten =
                 !values.areEqual(type, loaded[i], current[i]) || (seenBy == SeenBy.METHOD && overwrites(name));
         if (isUnreliable(persister, Rows.MAYBE_OTHERS)
@@ -283,9 +286,8 @@ final class EntityRefresh {
             isInDoubt = true;
             return true;
         }
-        OwnUpdates own = ownUpdates(isOverwritten);
-        boolean isExplained = !own.runs().isEmpty()
-                && own.explain(
+        boolean isExplained = ownUpdates(isOverwritten)
+                .explain(
                         new RowState(persister, loadedState, true),
                         new RowState(persister, storedState, true),
                         attribute,
@@ -367,19 +369,55 @@ final class EntityRefresh {
         return isChanged;
     }
 
+    /** For an embeddable that the caller has removed: whether its columns are unchanged. A newer collection in it is a conflict. */
+    private boolean isRemovable(String name, Type type, Object loaded, Object stored) {
+        if (type instanceof CollectionType collection) {
+            return !mergeCollection(name, collection, 0, new Object[] {loaded}, new Object[1], stored);
+        }
+        if (!AttributeValues.areEmbeddables(type, loaded == null ? stored : loaded, stored)) {
+            return values.areEqual(type, loaded, stored);
+        }
+        CompositeType embeddable = (CompositeType) type;
+        Object[] before = embeddable.getPropertyValues(loaded, session);
+        Object[] after = embeddable.getPropertyValues(stored, session);
+        boolean isRemovable = true;
+        for (int i = 0; i < embeddable.getSubtypes().length; i++) {
+            isRemovable &= isRemovable(name, embeddable.getSubtypes()[i], before[i], after[i]);
+        }
+        return isRemovable;
+    }
+
+    /** The snapshot shares an embeddable without columns with the entity, so it loses a collection that the caller replaces there. */
+    private Object loadedCollection(CollectionType type, Object inSnapshot) {
+        if (inSnapshot instanceof PersistentCollection
+                || entry.getLoadedState() == null
+                || type.isArrayType()
+                || !AttributeValues.isKnown(inSnapshot)) {
+            return inSnapshot;
+        }
+        Object key = type.getKeyOfOwner(entity, session);
+        var mapping = session.getFactory().getMappingMetamodel().getCollectionDescriptor(type.getRole());
+        return key == null ? null : context.getCollection(new CollectionKey(mapping, key));
+    }
+
     private boolean mergeCollection(
             String name, CollectionType type, int i, Object[] loaded, Object[] current, Object stored) {
+        Object read = loadedCollection(type, loaded[i]);
         PersistentCollection<?> old =
-                loaded[i] instanceof PersistentCollection<?> wrapper ? wrapper : context.getCollectionHolder(loaded[i]);
+                read instanceof PersistentCollection<?> wrapper ? wrapper : context.getCollectionHolder(read);
         CollectionEntry known = old == null ? null : context.getCollectionEntry(old);
         if (known == null || known.getLoadedPersister() == null || !old.wasInitialized()) {
             // It is not inserted yet, or will be read under the lock.
             return false;
         }
         var mapping = known.getLoadedPersister();
-        var before = values.countElements(mapping, known.getSnapshot() == null ? loaded[i] : known.getSnapshot());
+        var before = values.countElements(mapping, known.getSnapshot() == null ? read : known.getSnapshot());
         var ours = values.countElements(mapping, current[i]);
-        if (seenBy == SeenBy.METHOD && ours.equals(before)) {
+        // Hibernate deletes all rows of a collection that was replaced, also by an equal one.
+        boolean isEdited = !ours.equals(before)
+                || current[i] == null
+                || (seenBy == SeenBy.METHOD && current[i] != read && !mapping.isInverse());
+        if (seenBy == SeenBy.METHOD && !isEdited) {
             return false;
         }
         // With a proven writer, and in the transaction that has read the owner, a policy is no reason for doubt. A
@@ -390,7 +428,7 @@ final class EntityRefresh {
                         id(),
                         before,
                         ours,
-                        current[i] != loaded[i],
+                        current[i] != read,
                         stored,
                         tables -> visibility.of(tables).compareTo(trusted) <= 0);
         if (finding == CollectionChange.Finding.NONE) {
@@ -401,7 +439,7 @@ final class EntityRefresh {
             isInDoubt = true;
             return false;
         }
-        if (!ours.equals(before)) {
+        if (isEdited) {
             throw conflict(name);
         }
         // A new collection, since the caller may be iterating over the old one.
@@ -473,7 +511,7 @@ final class EntityRefresh {
                     .anyMatch(i -> writesCollection(embeddable.getSubtypes()[i], before[i], after[i]));
         }
         if (!(type instanceof CollectionType collection)
-                || !(loaded instanceof PersistentCollection<?> old)
+                || !(loadedCollection(collection, loaded) instanceof PersistentCollection<?> old)
                 || !old.wasInitialized()) {
             return false;
         }

@@ -94,8 +94,10 @@ final class PersistenceContexts {
     }
 
     private static void warn(Set<?> types) {
-        types.forEach(type -> StaleEntity.warn(
-                type.toString(), "may be stale, since the lock can't repeat that read; only its write is checked"));
+        types.forEach(
+                type -> StaleEntity.warn(
+                        type.toString(),
+                        "may be stale, since the lock can't repeat that read; its write is checked, but not a total computed from it"));
     }
 
     /** @return the types of the entities that remain in doubt */

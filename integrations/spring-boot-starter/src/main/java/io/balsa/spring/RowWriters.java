@@ -5,39 +5,60 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.Arrays;
+import java.util.List;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
+import org.springframework.jdbc.core.PreparedStatementSetter;
 
-/** Asks PostgreSQL, on the application's own connection, which transaction has written a row. Each result is null or false if the database can't tell. */
+/** Asks PostgreSQL, on the application's own connection, which transaction has written a row. Each result is null, empty or false if the database can't tell. */
 final class RowWriters {
     private static final Log LOG = Log.of(RowWriters.class);
     /** A row has only the lower 32 bits. */
-    private static final String CURRENT = "SELECT txid_current() % 4294967296";
+    static final String CURRENT = "(txid_current_if_assigned() % 4294967296)::text";
+
+    private static final String ABORTED_TRANSACTION = "25P02";
     /** By factory. Other databases use this dialect too. */
     private static final WeakIdentityMap<Object, Boolean> HAS_WORKED = new WeakIdentityMap<>();
 
     private RowWriters() {}
 
-    static String currentTransaction(SessionImplementor session) {
-        if (!(session.getJdbcServices().getDialect() instanceof PostgreSQLDialect)) {
-            return null;
-        }
-        String id = query(session, CURRENT, HAS_WORKED.get(session.getFactory()) == null, null, null);
-        if (id != null) {
+    static boolean areKnown(SessionImplementor session) {
+        return session.getJdbcServices().getDialect() instanceof PostgreSQLDialect;
+    }
+
+    /** The first row of a query that works either always or never. */
+    static List<Object> queryCatalog(SessionImplementor session, String sql, Object... parameters) {
+        List<Object> row = query(
+                session,
+                sql,
+                HAS_WORKED.get(session.getFactory()) == null,
+                new ArgumentPreparedStatementSetter(parameters));
+        if (!row.isEmpty()) {
             HAS_WORKED.put(session.getFactory(), true);
         }
-        return id;
+        return row;
     }
 
     static String lastTransaction(SessionImplementor session, EntityPersister type, String table, Object id) {
-        return query(session, select(type, table, "xmin"), true, type, id);
+        return (String) valueOf(session, type, table, id, "xmin::text");
     }
 
     /** @param condition SQL, in which the row is named {@code t} */
     static boolean matches(
             SessionImplementor session, EntityPersister type, String table, Object id, String condition) {
-        return "1".equals(query(session, select(type, table, "(" + condition + ")::int"), true, type, id));
+        return Boolean.TRUE.equals(valueOf(session, type, table, id, condition));
+    }
+
+    private static Object valueOf(
+            SessionImplementor session, EntityPersister type, String table, Object id, String value) {
+        List<Object> row = areKnown(session)
+                ? query(session, select(type, table, value), true, query -> type.getIdentifierType()
+                        .nullSafeSet(query, id, 1, session))
+                : List.of();
+        return row.isEmpty() ? null : row.get(0);
     }
 
     /** A query of one row, whose parameters are its id. */
@@ -47,24 +68,30 @@ final class RowWriters {
     }
 
     /** @param mayFail as for a view. Without a savepoint, that would abort the application's transaction */
-    private static String query(
-            SessionImplementor session, String sql, boolean mayFail, EntityPersister type, Object id) {
+    private static List<Object> query(
+            SessionImplementor session, String sql, boolean mayFail, PreparedStatementSetter parameters) {
         return session.doReturningWork(connection -> {
             Savepoint savepoint = null;
             try (PreparedStatement query = connection.prepareStatement(sql)) {
                 savepoint = mayFail && !connection.getAutoCommit() ? connection.setSavepoint() : null;
-                if (id != null) {
-                    type.getIdentifierType().nullSafeSet(query, id, 1, session);
-                }
+                parameters.setValues(query);
                 try (ResultSet row = query.executeQuery()) {
-                    return row.next() ? row.getString(1) : null;
+                    Object[] values = new Object[row.next() ? row.getMetaData().getColumnCount() : 0];
+                    for (int i = 0; i < values.length; i++) {
+                        values[i] = row.getObject(i + 1);
+                    }
+                    return Arrays.asList(values);
                 }
             } catch (SQLException e) {
+                if (!mayFail && !ABORTED_TRANSACTION.equals(e.getSQLState()) && !connection.isClosed()) {
+                    // This failure has aborted the transaction, whose commit would silently roll back.
+                    throw e;
+                }
                 LOG.debug("can't read the id of a transaction", e);
                 if (savepoint != null) {
                     connection.rollback(savepoint);
                 }
-                return null;
+                return List.of();
             } finally {
                 if (savepoint != null) {
                     connection.releaseSavepoint(savepoint);

@@ -2,13 +2,11 @@ package io.balsa.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,18 +22,22 @@ record SqlText(String sql) {
     private static final Pattern EQUALITY = pattern(COLUMN + "=" + COLUMN);
     private static final Pattern DECLARATION = pattern(" (\\w+\\d_)\\d+ ");
     private static final Pattern CLAUSE = pattern("(?= left join |(?<! left) join | where )");
+    private static final Pattern TARGET =
+            pattern("\\b(?<!for |key |do |then )update (?:only )?(?:[\\w$-]+\\.)*([\\w$]+)");
+    private static final Pattern PLAIN_UPDATE = pattern("update (?!.*(\\breturning\\b|;.))");
+    private static final Pattern STRING = pattern("'(?:[^']++|'')*+'");
+    private static final Pattern WORD = pattern("'[\\w.+-]{0,64}'");
+    private static final Pattern PARAMETER = pattern("\\(('[^']*+')(?:::[\\w ]+)?\\)");
 
     SqlText {
         sql = SPACE.matcher(unquoted(sql)).replaceAll(" ").strip();
     }
 
-    /** Writes each character of a string as an escape of PostgreSQL, so that none is removed or taken for SQL. */
-    static SqlText withEscapedStrings(String sql) {
-        return new SqlText(pattern("'((?:[^']++|'')*+)'").matcher(sql).replaceAll(string -> string.group(1)
-                .replace("''", "'")
-                .codePoints()
-                .mapToObj(character -> "\\\\U" + HexFormat.of().toHexDigits(character))
-                .collect(Collectors.joining("", "E'", "'"))));
+    /** Removes the casts with which PostgreSQL's driver prints parameters, and masks each string that could be taken for SQL. */
+    static String withSimpleLiterals(String sql) {
+        String masked = STRING.matcher(sql)
+                .replaceAll(string -> WORD.matcher(string.group()).matches() ? "$0" : "'#'");
+        return PARAMETER.matcher(masked).replaceAll("$1");
     }
 
     private static Pattern pattern(String regex) {
@@ -71,6 +73,28 @@ record SqlText(String sql) {
         return has("\\bupdate " + name(table)) || (has("\\bupdate (\\w+_\\d+ )?set ") && mentions(table));
     }
 
+    /** The unqualified names of the tables that it updates. */
+    List<String> targets() {
+        return TARGET.matcher(sql)
+                .results()
+                .map(match -> match.group(1))
+                .distinct()
+                .toList();
+    }
+
+    /** Whether the driver reports how many rows it has updated. */
+    boolean isPlainUpdate() {
+        return PLAIN_UPDATE.matcher(sql).lookingAt();
+    }
+
+    /** Whether a plain update with simple literals can only match rows that have this value. */
+    boolean requires(String column, Object value) {
+        String equality = name(column) + " ?= ?('?)(?-i:" + Pattern.quote(value.toString()) + ")\\1";
+        SqlText outline = new SqlText(outline(pattern(equality).matcher(sql).replaceAll("<required>")));
+        return outline.has(" where (.* and )?<required>( and |;?$)")
+                && !outline.has("\\b(or|from|case)\\b|--|" + OLD_VALUE);
+    }
+
     boolean selects(String column) {
         return has("(" + name(column) + "|[ .]\\*).* from ");
     }
@@ -86,21 +110,25 @@ record SqlText(String sql) {
 
     /** The expression that an update assigns to a column, with {@link #OLD_VALUE} for the column itself. Empty if there is none. */
     String assignedTo(String column) {
-        // Literals and parentheses may contain commas and keywords, so they are masked from the inside out.
-        String outline = masked(sql, "'[^']*+'");
-        Matcher set = pattern("\\bset ").matcher(outline);
+        Matcher set = pattern("\\bset ").matcher(masked(sql, "'[^']*+'"));
         int start = set.find() ? set.start() : 0;
-        outline = outline.substring(start);
-        for (String former = ""; !former.equals(outline); ) {
-            former = outline;
-            outline = masked(former, "\\([^()]*+\\)");
-        }
+        String outline = outline(sql.substring(start));
         Matcher match = pattern("(?:^set |, ?)" + name(column) + " ?= ?(.*?)(?= ?[,;]| where | from | returning |$)")
                 .matcher(outline);
         String value = match.find() ? sql.substring(start + match.start(1), start + match.end(1)) : "";
         return value.matches("'[^']*'")
                 ? value
                 : pattern(name(column)).matcher(value).replaceAll(OLD_VALUE);
+    }
+
+    /** Literals and parentheses may contain commas and keywords, so they are masked from the inside out. */
+    private static String outline(String text) {
+        String outline = masked(text, "'[^']*+'");
+        for (String former = ""; !former.equals(outline); ) {
+            former = outline;
+            outline = masked(former, "\\([^()]*+\\)");
+        }
+        return outline;
     }
 
     private static String masked(String text, String regex) {

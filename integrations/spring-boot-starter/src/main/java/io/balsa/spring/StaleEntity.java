@@ -24,7 +24,8 @@ final class StaleEntity {
     static void warn(String subject, String doubt) {
         if (WARNED.add(subject + doubt)) {
             LOG.warn(
-                    "{} was read before a lock, and {}; read it inside the locked method, in a transaction that begins there",
+                    "{} was read before a lock, and {}; read it inside the locked method, in a transaction that begins there,"
+                            + " and give the entity a @Version that every update increments",
                     subject,
                     doubt);
         }

@@ -1,16 +1,11 @@
 package io.balsa.spring;
 
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Whether a transaction has committed. One per transaction, so that a large one keeps no row alive. */
 final class TransactionOutcome implements TransactionSynchronization {
     static final TransactionOutcome UNMANAGED = new TransactionOutcome(true);
-
-    /** The root names of the entities that it has updated at a flush. */
-    final Set<String> flushedTypes = new CopyOnWriteArraySet<>();
 
     volatile boolean isCommitted;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import jakarta.persistence.criteria.CriteriaQuery;
 import jakarta.persistence.criteria.Join;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,8 @@ class JpaEvidenceTest extends BillingTest {
     void createDatabase() {
         createTables("public");
         resetRows();
+        // Each warning is logged once per JVM.
+        ((Collection<?>) ReflectionTestUtils.getField(StaleEntity.class, "WARNED")).clear();
     }
 
     private static Customer find() {
@@ -161,8 +164,6 @@ class JpaEvidenceTest extends BillingTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void aComputedValueWarnsAndOverwritesNothing(CapturedOutput log) {
-        // Each warning is logged once per JVM.
-        ((Collection<?>) ReflectionTestUtils.getField(StaleEntity.class, "WARNED")).clear();
         inRequest(() -> {
             Product product = (Product) entities.createNativeQuery(
                             "SELECT id, abs(price) AS price, units, reserved, image, successor_id FROM product WHERE id = 1",
@@ -231,17 +232,6 @@ class JpaEvidenceTest extends BillingTest {
         bulk("update Customer set status = 'claimed' where id = 2");
         other.execute("UPDATE customer SET status = 'claimed'");
         customer.status = "cancelled";
-        assertRejected(customer);
-    }
-
-    @Test
-    void noUpdateIsLostToJdbcBesideAClaimOfAnotherRow() {
-        Customer customer = find();
-        other.execute("UPDATE customer SET status = 'cancelled'");
-        unlocked.call(
-                null,
-                () -> bulk("update Customer set status = 'claimed' where id = 2")
-                        + jdbc.update("UPDATE customer SET balance = 0"));
         assertRejected(customer);
     }
 
@@ -342,17 +332,218 @@ class JpaEvidenceTest extends BillingTest {
         });
     }
 
+    /** Runs bulk updates, flushes, and statements after "jdbc", in one transaction. Each parameter is 1. */
+    private static void inOneTransaction(String statements) {
+        unlocked.call(null, () -> {
+            for (String statement : statements.split("; ", -1)) {
+                if (statement.startsWith("jdbc ")) {
+                    jdbc.execute(statement.substring("jdbc ".length()));
+                } else if (statement.equals("flush")) {
+                    find().balance++;
+                    entities.flush();
+                } else if (statement.contains("RETURNING")) {
+                    entities.createNativeQuery(statement).getResultList();
+                } else if (statement.contains("?1")) {
+                    bulkWith(statement, 1);
+                } else {
+                    bulk(statement);
+                }
+            }
+            return null;
+        });
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"?1", "lower(?1)"})
-    void noUpdateIsLostToJdbcBesideABoundClaimOfAnotherRow(String value) {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            status = 'cancelled' | update Customer set status = 'claimed' where id = 2
+            status = 'claimed'   | update Customer set status = 'claimed' where id = 2
+            status = 'claimed'   | update Customer set status = 'claimed' where id = 1 and status = 'new'
+            status = 'claimed'   | update Customer set status = 'claimed' where id = 1 and status = 'new' or id = 2
+            status = 'claimed'   | update Customer set status = 'claimed' where id = 1 + 1
+            status = 'claimed'   | UPDATE customer c SET status = 'claimed' FROM invoice i WHERE i.id = 1 AND c.id = 2
+            status = 'claimed'   | UPDATE customer SET status = 'claimed' WHERE id = 2 AND status <> ' and id = 1 and '
+            status = 'claimed'   | UPDATE customer SET status = 'claimed' WHERE id = 2 RETURNING id
+            status = 'cancelled' | update Customer set status = str(?1) where id = 2
+            balance = 1          | update Customer set balance = ?1 where id = 2
+            balance = 1          | update Customer set balance = balance + 1 where id = 2
+            balance = 1          | update Customer set balance = balance + ?1 where id = 2
+            balance = 1          | update Customer set balance = balance + ?1 where id = 1
+            modified = now()     | update Customer set modified = instant where id = 2
+            """)
+    void jdbcBesideABulkUpdateHidesNoOtherWriter(String theirs, String update) {
+        String touch = "jdbc UPDATE customer SET deleted = false WHERE id = 1";
+        for (String ours : List.of(touch + "; " + update, update + "; " + touch)) {
+            resetRows();
+            Customer customer = find();
+            other.execute("UPDATE customer SET " + theirs + "; INSERT INTO customer VALUES (2, 0, 'new')");
+            inOneTransaction(ours);
+            assertRejected(customer);
+        }
+    }
+
+    @Test
+    void anUpdateUnderAnotherLockBesideAClaimHidesNoOtherWriter() {
         Customer customer = find();
-        other.execute("UPDATE customer SET status = 'cancelled'; INSERT INTO customer VALUES (2, 0, 'new')");
+        other.execute("UPDATE customer SET status = 'claimed'; INSERT INTO customer VALUES (2, 0, 'new')");
         unlocked.call(
                 null,
-                () -> bulkWith("update Customer set status = " + value + " where id = 2", "claimed")
-                        + jdbc.update("UPDATE customer SET balance = 0"));
-        customer.status = "done";
+                () -> bulk("update Customer set status = 'claimed' where id = 2")
+                        + locked.underOtherKey(() -> setBalance(0)));
         assertRejected(customer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update Customer set balance = balance + ?1",
+                "update Customer set balance = balance - ?1",
+                "update Customer set status = lower(str(?1))",
+                "flush; update Customer set status = 'claimed'",
+                "update Customer set status = 'claimed'; update Customer set balance = 7 where id = 7",
+                "update Customer set status = 'claimed' where id = ?1; update Customer set balance = 7 where id = 1",
+                "jdbc SELECT FROM customer FOR UPDATE; update Customer set status = 'claimed'",
+                "jdbc UPDATE invoice SET paid = true; update Customer set status = 'claimed'; jdbc DELETE FROM invoice",
+                "jdbc INSERT INTO customer VALUES (2); update Customer set status = 'claimed' where id = ?1 and status = 'new'",
+                "update Customer set status = 'claimed' where id = ?1; jdbc UPDATE customer SET status = 'running'"
+            })
+    void aCommittedClaimChangesNoResult(String statements) {
+        for (boolean isDetached : new boolean[] {false, true}) {
+            resetRows();
+            assertSameWithoutLock(service -> {
+                Customer customer = find();
+                inOneTransaction(statements);
+                if (isDetached) {
+                    entities.clear();
+                }
+                customer.status = "done";
+                return service.call(customer, () -> entities.merge(customer).balance);
+            });
+        }
+    }
+
+    @Test
+    void aClaimInAPartitionedTableIsRecognized() {
+        other.execute(
+                """
+                ALTER TABLE customer RENAME TO rest; CREATE TABLE customer (LIKE rest) PARTITION BY LIST (id);
+                ALTER TABLE customer ATTACH PARTITION rest DEFAULT""");
+        Customer customer = find();
+        setBalance(5);
+        save(customer);
+        assertThat(find().balance).isZero();
+    }
+
+    @Test
+    void aFailedBulkUpdateKeepsItsError() {
+        assertThatThrownBy(() -> inOneTransaction("UPDATE customer SET balance = 1 / balance RETURNING id"))
+                .hasMessageContaining("division by zero");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc UPDATE customer SET balance = 5", "update Invoice set paid = true", "flush"})
+    void jdbcAndTriggersOfTheCurrentTransactionChangeNoResult(String write) {
+        other.execute(
+                """
+                CREATE FUNCTION charge() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE customer SET balance = balance + 5; RETURN NULL; END';
+                CREATE TRIGGER charge AFTER UPDATE ON invoice EXECUTE FUNCTION charge();
+                CREATE TRIGGER charge AFTER UPDATE OF status ON customer EXECUTE FUNCTION charge()""");
+        assertSameWithoutLock(service -> unlocked.call(null, () -> {
+            Customer customer = find();
+            inOneTransaction(write);
+            return service.call(customer, () -> customer.balance++);
+        }));
+    }
+
+    @Test
+    void jdbcOfTheCurrentTransactionHidesNoOtherWriter() {
+        unlocked.call(null, () -> {
+            Customer customer = find();
+            other.execute("UPDATE customer SET balance = 10");
+            jdbc.execute("UPDATE customer SET balance = balance + 5");
+            return locked.call(customer, () -> customer.balance++);
+        });
+        assertThat(find().balance).isEqualTo(16);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "remove, before",
+        "remove, outer",
+        "remove, unrefreshed",
+        "replace, before",
+        "replace, outer",
+        "replace, unrefreshed",
+        "add, before",
+        "add, outer",
+        "add, unrefreshed",
+        "add, detached",
+        "copy, unrefreshed",
+        "assign, before",
+        "assign, unrefreshed"
+    })
+    void anEmbeddedCollectionIsWrittenOnlyIfItIsCurrent(String write, String when) {
+        other.execute("INSERT INTO product SELECT generate_series(4, 50), 0");
+        for (boolean hasOtherWriter : new boolean[] {false, true}) {
+            other.execute("DELETE FROM label; INSERT INTO label VALUES (1, 'a')");
+            Supplier<Object> program = () -> {
+                Invoice invoice = entities.find(Invoice.class, 1L);
+                Hibernate.initialize(invoice.packaging.labels);
+                other.update("INSERT INTO label SELECT 1, 'theirs' WHERE ?", hasOtherWriter);
+                Runnable edit = () -> {
+                    switch (write) {
+                        case "add" -> invoice.packaging.labels.add("ours");
+                        case "assign" -> invoice.packaging.labels = new ArrayList<>(List.of("ours"));
+                        case "copy" -> invoice.packaging.labels = List.copyOf(invoice.packaging.labels);
+                        case "replace" -> invoice.packaging = new Packaging();
+                        default -> invoice.packaging = null;
+                    }
+                };
+                if (when.equals("unrefreshed")) {
+                    entities.createQuery("from Product", Product.class).getResultList();
+                    return locked.call(null, () -> {
+                        edit.run();
+                        return null;
+                    });
+                }
+                if (when.equals("detached")) {
+                    entities.clear();
+                }
+                edit.run();
+                return save(invoice);
+            };
+            Supplier<Object> request = when.equals("outer") ? () -> unlocked.call(null, program) : program;
+            if (hasOtherWriter) {
+                assertThatThrownBy(() -> inRequest(request)).hasMessageContaining("newer 'packaging'");
+            } else {
+                inRequest(request);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @ExtendWith(OutputCaptureExtension.class)
+    void aTotalOfANarrowedCollectionWarns(boolean hasTransaction, CapturedOutput log) {
+        inRequest(() -> {
+            Customer customer = entities.createQuery(
+                            "from Customer c join fetch c.invoices i where i.paid = false", Customer.class)
+                    .getSingleResult();
+            other.execute("INSERT INTO invoice VALUES (3, 100, false)");
+            return hasTransaction ? locked.call(customer, customer::due) : locked.underOtherKey(customer::due);
+        });
+        assertThat(log.getAll()).containsPattern("Customer was read before a lock.*total.*@Version");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void anUnlockedUpdateOnTheSameThreadWarns(CapturedOutput log) {
+        Customer customer = find();
+        setBalance(10);
+        save(customer);
+        assertThat(log.getAll()).containsPattern("Customer.balance was read before a lock.*overwrites.*@Version");
     }
 
     @Test

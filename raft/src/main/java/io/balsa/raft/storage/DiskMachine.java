@@ -43,8 +43,6 @@ import java.util.stream.LongStream;
  * @param <S> the type of the store
  */
 public final class DiskMachine<S extends DiskState> implements HostedMachine {
-    private static final long REPLAY_BYTES = 4 << 20;
-    private static final int MAX_BATCH = 1024;
     private static final long CLOSE_SECONDS = 30;
 
     private final DiskState.Opener<S> opener;
@@ -59,6 +57,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     private final GroupSessions sessions = new GroupSessions();
 
     private CheckpointStorage snapshots;
+    private CommandReplay replay;
     private boolean isConcurrent;
 
     /** Whether the store has passed the checks of the start. */
@@ -75,6 +74,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     /** The last entry that the node has applied or restored. It is below the position while entries are skipped. */
     private long appliedIndex;
 
+    /** The {@link RunningCopy#overflows} before the store last worked. It may report a failure of its own threads only at its next write. */
+    private long survivedOverflows;
+
+    private volatile boolean isClosing;
     private volatile long visibleIndex;
     private volatile long openedIndex;
 
@@ -139,6 +142,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     public SnapshotStorage open(LogStorage log, SnapshotStorage markers) {
         Optional<SnapshotMetadata> marked = markers.latest().map(SnapshotDescription::metadata);
         snapshots = new CheckpointStorage(markers, directory, this, wayOut);
+        replay = new CommandReplay(log);
         try {
             directory.recover(marked.map(SnapshotMetadata::index).orElse(0L));
         } catch (IOException e) {
@@ -156,6 +160,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             marked.filter(snapshot -> snapshot.index() > position.index())
                     .ifPresent(snapshot -> replayUpTo(snapshot, log));
             openedIndex = position.index();
+            visibleIndex = openedIndex;
             isAccepted = true;
             directory.deleteReplaced();
             return snapshots;
@@ -176,11 +181,12 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             if (isImported() && origin == StoreOrigin.NO_FILES) {
                 throw unusable("was imported, and has lost its files");
             }
-            if (origin != StoreOrigin.FOREIGN) {
+            boolean hasChanged = origin == StoreOrigin.FOREIGN || origin == StoreOrigin.UNVERIFIED;
+            if (!hasChanged) {
                 StoreOrigin.forget(directory);
             }
             openStore();
-            if (position.index() > 0 && !(origin == StoreOrigin.FOREIGN && hasAppliedNoCommand(log))) {
+            if (position.index() > 0 && !(hasChanged && hasAppliedNoCommand(log))) {
                 StoreOrigin.forget(directory);
             } else if (formerGroup.isPresent()) {
                 if (isImported() && log.lastIndex() > marked.orElseThrow().index()) {
@@ -191,16 +197,23 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                         + " has files that no command has written, so its data is not in the log, and other members would never get it."
                         + " Move the files away, and propose their data as commands, or begin a new group with them:"
                         + " balsa data import");
-            } else if (origin == StoreOrigin.UNKNOWN || (origin == StoreOrigin.OWN && log.lastIndex() > 0)) {
-                // Its files may hold copied data, or commands that would be applied twice.
+            } else if (hasChanged
+                    || origin == StoreOrigin.UNKNOWN
+                    || (origin == StoreOrigin.OWN && log.lastIndex() > 0)) {
                 verifyPosition(log, marked);
-                closeStore();
-                StoreOrigin.setAside(directory);
-                openStore();
+                reopenEmpty();
             }
         } catch (IOException e) {
             throw DurableFiles.writeFailure("prepare", directory.store(), e);
         }
+    }
+
+    /** For a store whose position covers no command. Its files may hold copied data, or commands that would be applied twice. */
+    private void reopenEmpty() throws IOException {
+        closeStore();
+        StoreOrigin.setAside(directory);
+        StoreOrigin.forget(directory);
+        openStore();
     }
 
     private boolean hasAppliedNoCommand(LogStorage log) {
@@ -208,8 +221,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 && log.firstIndex() == 1
                 && position.index() <= log.lastIndex()
                 && LongStream.rangeClosed(1, position.index())
-                        .noneMatch(index ->
-                                log.read(index, index, REPLAY_BYTES).get(0).type() == EntryType.COMMAND);
+                        .noneMatch(index -> replay.read(index - 1, index).get(0).type() == EntryType.COMMAND);
     }
 
     private boolean isImported() {
@@ -217,6 +229,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     private void openStore() {
+        survivedOverflows = RunningCopy.overflows();
         store = call("open", () -> Objects.requireNonNull(opener.open(directory.store()), "the opener returned null"));
         byte[] stored = call("return its position", store::position);
         position = StorePosition.decode(stored, group)
@@ -224,7 +237,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                 .or(() -> Optional.of(StorePosition.EMPTY).filter(any -> isImported()))
                 .orElseThrow(() ->
                         unusable("belongs to another group, or position() does not return what apply() was given"));
-        visibleIndex = position.index();
+        visibleIndex = Math.max(visibleIndex, position.index());
     }
 
     /** Gives a restored store the position at which the new log begins. */
@@ -259,8 +272,8 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         }
         if (index > 0
                 && !(isInLog
-                        && position.equals(StorePosition.of(
-                                log.read(index, index, REPLAY_BYTES).get(0))))) {
+                        && position.equals(
+                                StorePosition.of(replay.read(index - 1, index).get(0))))) {
             throw unusable("has applied another entry " + index
                     + " than this log has: it belongs to another group of the same name");
         }
@@ -276,8 +289,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         boolean isWhole = log.firstIndex() == 1;
         appliedIndex = isWhole ? 0 : position.index();
         while (appliedIndex < marked.index()) {
-            List<LogEntry> entries =
-                    log.read(appliedIndex + 1, Math.min(marked.index(), appliedIndex + MAX_BATCH), REPLAY_BYTES);
+            List<LogEntry> entries = replay.read(appliedIndex, marked.index());
             if (!isWhole && entries.stream().anyMatch(entry -> SessionCommand.isIn(entry.payload()))) {
                 throw isOlder(marked.index(), "the log no longer begins at its first entry");
             }
@@ -305,6 +317,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             GroupSessions.Step step = sessions.take(logged);
             steps.add(step);
             LogEntry entry = step.entry();
+            replay.note(logged, entry);
             if (entry.type() == EntryType.COMMAND && entry.index() > position.index()) {
                 // A copy, because the log still holds the entry and sends it to other members.
                 commands.add(new DiskState.Command(
@@ -318,63 +331,114 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         byte[][] results = new byte[entries.size()][];
         if (last.index() > position.index()) {
             visibleIndex = last.index();
-            Iterator<byte[]> returned =
-                    write(commands, entries.get(0).index(), last).iterator();
+            long storedIndex = position.index();
+            Optional<Iterator<byte[]>> returned =
+                    write(commands, entries, last, false).map(List::iterator);
             for (int i = 0; i < results.length; i++) {
                 LogEntry entry = steps.get(i).entry();
-                if (entry.index() > position.index()) {
-                    results[i] =
-                            sessions.respond(steps.get(i), entry.type() == EntryType.COMMAND ? returned.next() : null);
+                boolean isCommand = entry.type() == EntryType.COMMAND;
+                if (entry.index() > storedIndex && (returned.isPresent() || !isCommand)) {
+                    results[i] = sessions.respond(
+                            steps.get(i), isCommand ? returned.get().next() : null);
                 }
             }
-            position = last;
             snapshots.problems().advanced();
         }
         appliedIndex = last.index();
         return Arrays.asList(results);
     }
 
-    private List<byte[]> write(List<DiskState.Command> commands, long firstIndex, StorePosition last) {
+    /**
+     * Gives the store the commands of some entries. It survives a checkpoint that fills the disk.
+     *
+     * @param isReplay whether the entries have had their responses
+     * @return the results; empty if the store has failed after it had written the batch
+     */
+    private Optional<List<byte[]>> write(
+            List<DiskState.Command> commands, List<LogEntry> entries, StorePosition last, boolean isReplay) {
         RunningCopy.awaitSpace();
         long overflows = RunningCopy.overflows();
+        StorePosition before = position;
         try {
             List<byte[]> results = store.apply(Collections.unmodifiableList(commands), last.encode(group));
             if (results == null || results.size() != commands.size()) {
                 throw new IllegalStateException(
                         "apply must return one result for each of its " + commands.size() + " commands");
             }
-            return results;
+            position = last;
+            survivedOverflows = overflows;
+            return Optional.of(results);
         } catch (Exception failure) {
             String name = store.getClass().getSimpleName();
-            if (RunningCopy.hasCaused(failure, overflows) && reopensUnchanged()) {
-                return write(commands, firstIndex, last);
+            if (RunningCopy.hasCaused(failure, survivedOverflows) && reopenAt(before, failure)) {
+                if (position.equals(before)) {
+                    // The store may have changed the bytes of the first attempt.
+                    return write(replay.commandsOf(entries, before.index()), entries, last, isReplay);
+                } else if (position.equals(last)
+                        && (isReplay || entries.stream().allMatch(DiskMachine::mayLoseResult))) {
+                    return Optional.empty();
+                }
             }
             throw new CommandFailedException(
-                    name + " failed on the entries " + firstIndex + " to " + last.index()
+                    name + " failed on the entries " + entries.get(0).index() + " to " + last.index()
                             + " with " + failure
                             + ". Remove the cause, and start this member again; it then applies them again",
                     failure);
         }
     }
 
-    /** Drops what a failed batch has left in the store, as a restart would. Returns whether the store is still just before that batch. */
-    private boolean reopensUnchanged() {
-        if (!tryLock(TimeUnit.SECONDS.toNanos(CLOSE_SECONDS))) {
-            return false;
-        }
+    /** Only a session can report that a result is lost. */
+    private static boolean mayLoseResult(LogEntry entry) {
+        return entry.type() != EntryType.COMMAND || SessionCommand.isIn(entry.payload());
+    }
+
+    /**
+     * Does what a restart would: drops what a failed batch has left in the store, and applies the commands again that the store has lost with it.
+     *
+     * @param failure gets further failures as suppressed ones
+     * @return whether the store is open, at that position or beyond
+     */
+    private boolean reopenAt(StorePosition target, Exception failure) {
+        lock.writeLock().lock();
+        boolean isRepaired = false;
         try {
-            StorePosition before = position;
-            long visible = visibleIndex;
-            closeStore();
-            openStore();
-            visibleIndex = visible;
-            if (position.index() < before.index()) {
-                // No read may see it, since it lacks commands that were acknowledged.
-                closeStore();
+            if (!isClosing) {
+                closeAfter(failure);
+                openStore();
+                replayLost(target.index());
+                isRepaired = position.index() >= target.index();
             }
-            return position.equals(before);
+        } catch (IOException | RuntimeException another) {
+            failure.addSuppressed(another);
         } finally {
-            lock.writeLock().unlock();
+            try {
+                if (!isRepaired) {
+                    // No read may see it, since it lacks commands that were acknowledged.
+                    closeAfter(failure);
+                }
+            } finally {
+                lock.writeLock().unlock();
+            }
+        }
+        return isRepaired;
+    }
+
+    private void replayLost(long lastIndex) throws IOException {
+        if (position.index() == 0 && replay.hasAllAfter(0)) {
+            reopenEmpty();
+        }
+        while (position.index() < lastIndex && replay.hasAllAfter(position.index()) && !isClosing) {
+            List<LogEntry> entries = replay.read(position.index(), lastIndex);
+            StorePosition last = StorePosition.of(entries.get(entries.size() - 1));
+            write(replay.commandsOf(entries, position.index()), entries, last, true);
+        }
+    }
+
+    private void closeAfter(Exception failure) {
+        try {
+            closeStore();
+        } catch (StorageException another) {
+            failure.addSuppressed(another);
         }
     }
 
@@ -419,6 +483,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         if (!isConcurrent) {
             sync();
         }
+        replay.trim();
         byte[] sessionBytes = sessions.toBytes();
         // A store that is ahead would be ahead of the receiver's log too.
         boolean hasCheckpoint = position.index() == appliedIndex && snapshots.begin(store, sessionBytes);
@@ -481,6 +546,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             install(snapshot);
         }
         appliedIndex = snapshot.index();
+        replay.forgetUpTo(appliedIndex);
     }
 
     /** Why the store finds a received checkpoint corrupt. By the applier only. */
@@ -572,6 +638,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     void close() {
+        isClosing = true;
         if (!tryLock(TimeUnit.SECONDS.toNanos(CLOSE_SECONDS))) {
             throw new IllegalStateException(
                     "a read does not return, so the store in " + directory.store() + " is left open");

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * A checkpoint that a store is writing. Only the store knows whether it links or copies its files, and nothing can safely stop it. A write that meets a
  * full disk would halt its member. So once a copy takes the disk's reserve, the other writers of this process wait until it has failed and is deleted.
- * An apply that was already running is retried; see {@link #hasCaused}. A sync can't be retried; see {@link #beginSync}. Thread-safe.
+ * An apply that fails nevertheless is retried; see {@link #hasCaused}. A sync can't be retried; see {@link #beginSync}. Thread-safe.
  */
 final class RunningCopy {
     private static final List<RunningCopy> IN_PROCESS = new CopyOnWriteArrayList<>();
@@ -96,9 +96,9 @@ final class RunningCopy {
     }
 
     /**
-     * Whether a copy has run out of space during a write that has failed.
+     * Whether a copy has run out of space since a store that has failed last worked.
      *
-     * @param overflowsBefore the {@link #overflows} when the write began
+     * @param overflowsBefore the {@link #overflows} at that time
      */
     static boolean hasCaused(Exception failure, long overflowsBefore) {
         awaitSpace();

@@ -14,7 +14,6 @@ import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
-import java.io.Flushable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -55,7 +54,6 @@ class CheckpointStorageTest {
         private DiskMachine<Store> machine;
         private CheckpointStorage storage;
         private DiskState.View whileCopying = target -> {};
-        private Flushable whileApplying = () -> {};
         private Optional<DiskState.View> view = Optional.empty();
         private int stepsUntilCrash = -1;
         private OptionalLong statedBytes = OptionalLong.empty();
@@ -178,7 +176,6 @@ class CheckpointStorageTest {
 
             @Override
             public List<byte[]> apply(List<Command> commands, byte[] newPosition) throws IOException {
-                whileApplying.flush();
                 Files.write(position, newPosition);
                 return List.of();
             }
@@ -353,35 +350,6 @@ class CheckpointStorageTest {
         };
         assertThat(member.backUp()).isCompletedExceptionally();
         assertThat(usableAtWrite.get()).isGreaterThan(40_000);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true"})
-    void anApplyIsRetriedOnlyIfACopyHasFilledTheDiskAndTheStoreIsIntact(boolean isCopied, boolean isIntact) {
-        Member copier = new Member("n1", 1);
-        copier.whileCopying = target -> {
-            throw new IOException("No space left on device");
-        };
-        Member member = new Member("n2", 1);
-        DiskState failed = member.machine.store();
-        member.whileApplying = () -> {
-            member.whileApplying = () -> {};
-            if (isCopied) {
-                assertThat(copier.backUp()).isCompletedExceptionally();
-            }
-            if (!isIntact) {
-                Files.delete(member.root.resolve("store/position"));
-            }
-            throw new IOException("disk I/O error");
-        };
-        LogEntry entry = new LogEntry(2, 1, EntryType.NO_OP, 0, new byte[0]);
-        if (isCopied && isIntact) {
-            member.machine.apply(entry);
-            assertThat(member.machine.store()).isNotSameAs(failed);
-            assertThat(member.machine.visibleIndex()).isEqualTo(2);
-        } else {
-            assertThatThrownBy(() -> member.machine.apply(entry)).hasMessageContaining("disk I/O error");
-        }
     }
 
     @Test

@@ -41,6 +41,7 @@ import okhttp3.RequestBody;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestClientException;
 import org.springframework.web.client.RestTemplate;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
@@ -87,7 +88,12 @@ class CallFailuresTest {
 
             assertThat(clients(address)).allSatisfy(client -> {
                 Throwable failure = catchThrowable(client);
-                assertThat(CallFailures.isNotSent(failure)).as("%s", failure).isTrue();
+                assertThat(CallFailures.isConnectFailure(failure))
+                        .as("%s", failure)
+                        .isTrue();
+                assertThat(CallFailures.isNotSent(failure))
+                        .as("%s", failure)
+                        .isEqualTo(!(failure instanceof RestClientException));
                 assertThat(CallFailures.isOfInstance(failure)).as("%s", failure).isTrue();
             });
         }
@@ -107,7 +113,7 @@ class CallFailuresTest {
             assertThat(clients((InetSocketAddress) server.getLocalSocketAddress()))
                     .allSatisfy(client -> {
                         Throwable failure = catchThrowable(client);
-                        assertThat(CallFailures.isNotSent(failure))
+                        assertThat(CallFailures.isNotSent(failure) || CallFailures.isConnectFailure(failure))
                                 .as("%s", failure)
                                 .isFalse();
                         assertThat(CallFailures.isOfInstance(failure))
@@ -158,7 +164,8 @@ class CallFailuresTest {
                         new CancellationException(),
                         new InterruptedException()))
                 .noneMatch(CallFailures::isOfInstance)
-                .noneMatch(CallFailures::isNotSent);
+                .noneMatch(CallFailures::isNotSent)
+                .noneMatch(CallFailures::isConnectFailure);
     }
 
     @Test
@@ -190,7 +197,8 @@ class CallFailuresTest {
                 dieAtSecondRequest(server);
                 assertThat(second.join())
                         .matches(CallFailures::isOfInstance)
-                        .matches(failure -> !CallFailures.isNotSent(failure));
+                        .matches(
+                                failure -> !CallFailures.isNotSent(failure) && !CallFailures.isConnectFailure(failure));
                 assertThat(catchThrowable(() -> post.to(instance))).matches(CallFailures::isNotSent);
             }
         }
@@ -222,7 +230,8 @@ class CallFailuresTest {
                         new CompletionException(Exceptions.propagate(new ConnectException())),
                         new SocketTimeoutException("Connect timed out"),
                         new SocketTimeoutException("Connect Timeout")))
-                .allMatch(CallFailures::isNotSent)
+                .allMatch(CallFailures::isConnectFailure)
+                .noneMatch(CallFailures::isNotSent)
                 .allMatch(CallFailures::isOfInstance);
         assertThat(List.of(
                         catchThrowable(() -> Mono.never().block(Duration.ofMillis(1))),
@@ -230,6 +239,7 @@ class CallFailuresTest {
                         new ReadTimeoutException(),
                         new IOException("after the request", new ConnectException())))
                 .noneMatch(CallFailures::isNotSent)
+                .noneMatch(CallFailures::isConnectFailure)
                 .allMatch(CallFailures::isOfInstance);
         assertThat(List.of(
                         Exceptions.propagate(new SQLException(new ConnectException())),
@@ -237,6 +247,7 @@ class CallFailuresTest {
                         Exceptions.propagate(new JsonParseException("not JSON")),
                         Exceptions.propagate(new IOException(new InterruptedException()))))
                 .noneMatch(CallFailures::isNotSent)
+                .noneMatch(CallFailures::isConnectFailure)
                 .noneMatch(CallFailures::isOfInstance);
     }
 }

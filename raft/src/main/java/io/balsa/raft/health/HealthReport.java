@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * @param findings a follower's own, or all that a leader knows
  * @param validation a command that the leader's validator has delayed
  * @param validatesFaster whether this follower was much faster at the last such command
- * @param warmupNanos see {@link LeaderWarmup}; 0 from a version that does not send it
+ * @param warmup see {@link LeaderWarmup}; none from a version that does not send it
  * @param awaitsCommits whether reads wait at this follower, or have waited since its last report
  * @param heard the members that a leader hears, including itself; empty from a follower, or a version that does not send them
  */
@@ -45,7 +45,7 @@ public record HealthReport(
         List<Health.Finding> findings,
         ValidatorProbe.Sample validation,
         boolean validatesFaster,
-        long warmupNanos,
+        LeaderWarmup.Summary warmup,
         boolean awaitsCommits,
         Set<NodeId> heard) {
     private static final String PART = "balsa-health";
@@ -72,7 +72,7 @@ public record HealthReport(
             List<Health.Finding> findings,
             ValidatorProbe.Sample validation,
             boolean validatesFaster,
-            long warmupNanos,
+            LeaderWarmup.Summary warmup,
             boolean awaitsCommits) {
         this(
                 appliedIndex,
@@ -85,7 +85,7 @@ public record HealthReport(
                 findings,
                 validation,
                 validatesFaster,
-                warmupNanos,
+                warmup,
                 awaitsCommits,
                 Set.of());
     }
@@ -102,7 +102,7 @@ public record HealthReport(
                 newFindings,
                 validation,
                 validatesFaster,
-                warmupNanos,
+                warmup,
                 awaitsCommits,
                 newHeard);
     }
@@ -160,7 +160,8 @@ public record HealthReport(
             out.writeLong(validation.index());
             out.writeLong(validation.nanos());
             out.writeBoolean(validatesFaster);
-            out.writeLong(warmupNanos);
+            out.writeLong(warmup.nanos());
+ out.writeByte(warmup.parts());
             out.writeBoolean(awaitsCommits);
             Set<NodeId> named = heard.size() <= MAX_HEARD ? new TreeSet<>(heard) : Set.of();
             out.writeByte(named.size());
@@ -189,7 +190,7 @@ public record HealthReport(
                             readFindings(in),
                             new ValidatorProbe.Sample(in.readLong(), in.readLong()),
                             in.readBoolean(),
-                            in.available() == 0 ? 0 : in.readLong(),
+                            in.available() == 0 ? LeaderWarmup.Summary.NONE : new LeaderWarmup.Summary(in.readLong(), in.readUnsignedByte()),
                             in.available() > 0 && in.readBoolean(),
                             readHeard(in)));
         } catch (IOException | IllegalArgumentException malformed) {

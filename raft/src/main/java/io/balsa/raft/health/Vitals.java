@@ -158,6 +158,20 @@ public final class Vitals {
         boolean isReading =
                 activities.lasting(0).stream().anyMatch(call -> call.blocksCommands && call.part == Part.READ);
         warmup.sample(nowNanos, Math.max(stateSampleNanos, stateCallNanos()), isSlow(), isReading);
+        warmup.sampleParts(partsHeldUpFor(toleranceNanos / 2), partsHeldUpFor(toleranceNanos));
+    }
+
+    /** The innermost call of the state that has lasted this long, and the log if it has waited as long. */
+    private List<Part> partsHeldUpFor(long nanos) {
+        List<Part> parts = new ArrayList<>();
+        activities.lasting(nanos).stream()
+                .filter(call -> call.blocksCommands && call.part != Part.VALIDATOR)
+                .findFirst()
+                .ifPresent(call -> parts.add(call.part));
+        if (logSampleNanos >= nanos) {
+            parts.add(Part.LOG);
+        }
+        return parts;
     }
 
     /** Counts periods for and against this member, so that a single one changes nothing. Those without work prove nothing. */
@@ -394,7 +408,7 @@ public final class Vitals {
                 findings,
                 validation,
                 activities.probe().wasFaster() && activities.nanosIn(Part.VALIDATOR) < PERIOD_NANOS,
-                warmup.nanos(),
+                warmup.summary(),
                 awaitsCommits);
     }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.LeaderWarmup;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.Transport;
 import java.util.ArrayList;
@@ -51,8 +52,8 @@ final class FollowerReports {
             return progress.caughtUp() && isCurrent && canServe(0);
         }
 
-        long warmupNanos() {
-            return report.map(HealthReport::warmupNanos).orElse(0L);
+        LeaderWarmup.Summary warmup() {
+            return report.map(HealthReport::warmup).orElse(LeaderWarmup.Summary.NONE);
         }
 
         /** Whether it should lead only if no other member can. */

@@ -59,7 +59,7 @@ final class Succession {
                         || (lacksCheckpoints
                                 && follower.report.orElseThrow().problem().isEmpty())
                         || (own.isOutrunBy(follower.report.orElseThrow())
-                                && !own.warmup.shouldFinish(follower.warmupNanos())))
+                                && !own.warmup.shouldFinish(follower.warmup())))
                 .filter(follower -> mustGo || !follower.report.orElseThrow().hasResigned())
                 .max(BY_FITNESS)
                 .or(() -> (isUnfit || mustGo) && !hasResigned ? bestMute(followers) : Optional.empty())

@@ -18,7 +18,7 @@ class HealthReportTest {
 
     private static HealthReport with(List<Health.Finding> findings) {
         return new HealthReport(
-                7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true, 4, true);
+                7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true, new LeaderWarmup.Summary(4, 3), true);
     }
 
     @Test
@@ -40,9 +40,9 @@ class HealthReportTest {
         byte[] bytes = REPORT.encode();
         // A report may end before each field that was appended later.
         Map<Integer, Long> warmupByLength =
-                Map.of(bytes.length - 2 - Long.BYTES, 0L, bytes.length - 2, 4L, bytes.length - 1, 4L);
+                Map.of(bytes.length - 3 - Long.BYTES, 0L, bytes.length - 2, 4L, bytes.length - 1, 4L);
         for (int at = 0; at < bytes.length; at++) {
-            assertThat(HealthReport.decode(Arrays.copyOf(bytes, at)).map(HealthReport::warmupNanos))
+            assertThat(HealthReport.decode(Arrays.copyOf(bytes, at)).map(report -> report.warmup().nanos()))
                     .isEqualTo(Optional.ofNullable(warmupByLength.get(at)));
             byte[] changed = bytes.clone();
             for (int value = 0; value < 256; value++) {

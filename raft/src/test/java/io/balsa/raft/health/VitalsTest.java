@@ -28,7 +28,7 @@ class VitalsTest {
                 List.of(),
                 ValidatorProbe.Sample.NONE,
                 false,
-                0,
+                LeaderWarmup.Summary.NONE,
                 false);
     }
 

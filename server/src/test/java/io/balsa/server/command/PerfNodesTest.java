@@ -8,6 +8,7 @@ import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.LeaderWarmup;
 import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.NodeStatus;
@@ -52,7 +53,7 @@ class PerfNodesTest {
                 List.of(),
                 ValidatorProbe.Sample.NONE,
                 false,
-                0,
+                LeaderWarmup.Summary.NONE,
                 false);
         return new ClusterStatus(List.of(new ClusterStatus.Answer(
                 HostAndPort.parse(ADDRESS), Optional.of(status), Optional.empty(), "", false, Optional.of(report))));

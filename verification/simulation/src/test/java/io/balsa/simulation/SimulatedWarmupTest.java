@@ -81,6 +81,39 @@ class SimulatedWarmupTest {
         requireServiceFrom(37_000);
     }
 
+    @ParameterizedTest
+    @CsvSource({"READ, APPLY", "READ, SNAPSHOT", "APPLY, READ"})
+    void aNewLeaderThatHangsElsewhereThanTheWarmupsIsReplacedWithinTenSeconds(Part warmup, Part hang) {
+        begin(3, warmup, 10, 15_000);
+        group.at(39_000, () -> group.members.forEach(member -> member.onLeadership = () -> {}));
+        group.at(40_000, () -> transferTo(leaders.get(0)));
+        group.at(41_000, () -> leaders.get(0).pauseState(hang, 1_000_000));
+        requireServiceFrom(51_000);
+    }
+
+    @Test
+    void aLeaderWhoseLogHangsDuringItsWarmupIsReplacedWithinTenSeconds() {
+        begin(3, Part.READ, 10, 15_000, 15_000, 15_000, 15_000, 0);
+        group.at(40_000, () -> transferTo(leaders.get(0)));
+        group.at(40_500, () -> leaders.get(0).sicken(SickMember.Site.LOG, SickMember.HANGS));
+        group.at(65_000, () -> leaders.get(0).recover());
+        requireServiceFrom(50_500);
+    }
+
+    @Test
+    void aWarmupInTwoPartsEnds() {
+        begin(3, Part.READ, 10, 8_000);
+        for (SickMember member : group.members) {
+            Runnable read = member.onLeadership;
+            member.onLeadership = () -> {
+                read.run();
+                group.at(group.nowMillis() + 8_010, () -> member.pauseState(Part.APPLY, member.leads() ? 6_000 : 0));
+            };
+        }
+        requireServiceFrom(60_000);
+        assertThat(leaders).hasSizeLessThanOrEqualTo(5);
+    }
+
     @Test
     void aWarmupThatHangsGetsTwiceTheTimeOfThoseThatHaveEnded() {
         begin(3, Part.READ, 10, 5_000, 5_000, 1_000_000, 0);

@@ -424,6 +424,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     }
 
     private void replayLost(long lastIndex) throws IOException {
+        if (formerGroup.isPresent() && !isAccepted) {
+            // The data of an import or a restore is not in this log.
+            return;
+        }
         if (position.index() == 0 && replay.hasAllAfter(0)) {
             reopenEmpty();
         }

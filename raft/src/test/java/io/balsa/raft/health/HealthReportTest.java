@@ -18,7 +18,18 @@ class HealthReportTest {
 
     private static HealthReport with(List<Health.Finding> findings) {
         return new HealthReport(
-                7, 8, 9, 100, true, false, true, findings, new ValidatorProbe.Sample(6, 5), true, new LeaderWarmup.Summary(4, 3), true);
+                7,
+                8,
+                9,
+                100,
+                true,
+                false,
+                true,
+                findings,
+                new ValidatorProbe.Sample(6, 5),
+                true,
+                new LeaderWarmup.Summary(4, 3),
+                true);
     }
 
     @Test
@@ -42,7 +53,8 @@ class HealthReportTest {
         Map<Integer, Long> warmupByLength =
                 Map.of(bytes.length - 3 - Long.BYTES, 0L, bytes.length - 2, 4L, bytes.length - 1, 4L);
         for (int at = 0; at < bytes.length; at++) {
-            assertThat(HealthReport.decode(Arrays.copyOf(bytes, at)).map(report -> report.warmup().nanos()))
+            assertThat(HealthReport.decode(Arrays.copyOf(bytes, at))
+                            .map(report -> report.warmup().nanos()))
                     .isEqualTo(Optional.ofNullable(warmupByLength.get(at)));
             byte[] changed = bytes.clone();
             for (int value = 0; value < 256; value++) {

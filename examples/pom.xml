@@ -51,7 +51,7 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- The SQLite recipe of docs/library.md. -->
+    <!-- The SQLite recipe of docs/disk-state.md. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>

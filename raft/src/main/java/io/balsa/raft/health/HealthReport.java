@@ -161,7 +161,7 @@ public record HealthReport(
             out.writeLong(validation.nanos());
             out.writeBoolean(validatesFaster);
             out.writeLong(warmup.nanos());
- out.writeByte(warmup.parts());
+            out.writeByte(warmup.parts());
             out.writeBoolean(awaitsCommits);
             Set<NodeId> named = heard.size() <= MAX_HEARD ? new TreeSet<>(heard) : Set.of();
             out.writeByte(named.size());
@@ -190,7 +190,9 @@ public record HealthReport(
                             readFindings(in),
                             new ValidatorProbe.Sample(in.readLong(), in.readLong()),
                             in.readBoolean(),
-                            in.available() == 0 ? LeaderWarmup.Summary.NONE : new LeaderWarmup.Summary(in.readLong(), in.readUnsignedByte()),
+                            in.available() == 0
+                                    ? LeaderWarmup.Summary.NONE
+                                    : new LeaderWarmup.Summary(in.readLong(), in.readUnsignedByte()),
                             in.available() > 0 && in.readBoolean(),
                             readHeard(in)));
         } catch (IOException | IllegalArgumentException malformed) {

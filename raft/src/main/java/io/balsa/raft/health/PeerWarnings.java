@@ -30,7 +30,18 @@ final class PeerWarnings implements MemberMessages.Receiver {
         byHost.values().removeIf(received -> next - received.round > MAX_AGE_ROUNDS);
         if (hasSent || !own.isEmpty()) {
             byte[] bytes = new HealthReport(
-                            0, 0, 0, 0, false, false, false, own, ValidatorProbe.Sample.NONE, false, LeaderWarmup.Summary.NONE, false)
+                            0,
+                            0,
+                            0,
+                            0,
+                            false,
+                            false,
+                            false,
+                            own,
+                            ValidatorProbe.Sample.NONE,
+                            false,
+                            LeaderWarmup.Summary.NONE,
+                            false)
                     .encode();
             connected.forEach(peer -> messages.send(TOPIC, peer, bytes));
         }

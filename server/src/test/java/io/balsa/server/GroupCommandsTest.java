@@ -3,12 +3,17 @@ package io.balsa.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.health.FindingLog;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.node.NodePlace;
@@ -30,6 +35,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
@@ -40,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** The operators' commands, against the groups of an application. */
 @Tag("slow")
@@ -228,6 +235,37 @@ class GroupCommandsTest {
             public void stopped() {}
         });
         return token.join();
+    }
+
+    @Test
+    void aGroupAndAHostReportTheirMetadataAndZones() {
+        String warning = "the loss of zone 'west' (n1) would cost the quorum";
+        Map<String, String> metadata = Map.of("zone", "west");
+        assertThatThrownBy(() -> start(builder("one", "n1").metadata("n9", metadata), false))
+                .hasMessageContaining("'n9' has metadata, but is not one of the members");
+        try (RaftGroup<?> group = start(builder("one", "n1").metadata("n1", metadata), false)) {
+            group.awaitReady(WAIT);
+            assertThat(balsa("member list").succeeded()).contains("zone=west");
+            assertThat(group.health().findings()).asString().contains(warning);
+        }
+
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(FindingLog.class);
+        logger.addAppender(log);
+        keep(() -> logger.detachAppender(log));
+        RaftGroups host = keep(RaftGroups.builder("n1")
+                .member("n1", address("n1"))
+                .metadata("n1", metadata)
+                .dataDirectory(temporary.resolve("host"))
+                .open());
+        host.start("orders", InMemory::new).awaitReady(WAIT);
+        assertThat(balsa("member list --group orders").succeeded()).contains("zone=west");
+        await().untilAsserted(() -> {
+            assertThat(balsa("health").succeeded()).containsOnlyOnce("group 'orders': " + warning);
+            assertThat(log.list.toString()).contains("group 'orders': " + warning);
+        });
     }
 
     @Test

@@ -250,7 +250,14 @@ final class EmbeddedNode implements AutoCloseable {
                 builder.member(name, address);
             }
         });
-        more.metadata().forEach(builder::metadata);
+        more.metadata().forEach((name, metadata) -> {
+            if (properties.nodes().containsKey(name)) {
+                builder.metadata(name, metadata);
+            } else {
+                // BALSA_NODES can replace the list in the application's file, but can't remove the metadata there.
+                LOG.warn("balsa.metadata.{} has no effect, since that node is not in balsa.nodes", name);
+            }
+        });
         if (properties.join()) {
             builder.join();
         }

@@ -111,7 +111,6 @@ class NodePropertiesTest {
                 List.of("balsa.consistency.write-consistency=one", "balsa.consistency.write_consistency: 'one'"),
                 List.of("balsa.fault-tolerance.replicas=3", "3 copies need as many nodes"),
                 List.of("balsa.fault-tolerance.recovery.auto=true", "fault_tolerance.recovery has auto_recovery"),
-                List.of("balsa.metadata.n9.zone=a", "'n9' has metadata, but is not one of the members"),
                 List.of("balsa.cap.stratgy=ap", "unknown key"))) {
             assertThat(failureOf(application, mistake.get(0)))
                     .contains(mistake.get(1))
@@ -125,6 +124,7 @@ class NodePropertiesTest {
                 .withConfiguration(AutoConfigurations.of(BalsaEndpointAutoConfiguration.class))
                 .withPropertyValues(
                         "balsa.metadata.n1.zone=a",
+                        "balsa.metadata.unlisted.zone=b",
                         "balsa.metadata.n1.rack.row=7",
                         "balsa.wait-for-cluster=1m",
                         "management.endpoints.web.exposure.include=balsa")

@@ -42,6 +42,11 @@ public final class HostMonitor implements AutoCloseable {
 
         /** Whether {@link MemberRules} may soon find something that this member should log. */
         boolean needsAttention();
+
+        /** See {@link ZoneRule}; empty once it stops. */
+        default List<Reading> zones() {
+            return List.of();
+        }
     }
 
     private final NodeId self;
@@ -52,6 +57,7 @@ public final class HostMonitor implements AutoCloseable {
     private final CheckedServices services;
     private final PeerWarnings peers = new PeerWarnings();
     private final Set<Member> announced = ConcurrentHashMap.newKeySet();
+    private final Map<Member, FindingLog> zoneLogs = new ConcurrentHashMap<>();
     private volatile Optional<HostUsage.Disk> disk = Optional.empty();
     private volatile Optional<CertificateLife> certificate = Optional.empty();
     private volatile List<Health.Finding> findings = List.of();
@@ -111,6 +117,7 @@ public final class HostMonitor implements AutoCloseable {
         serviceLog.log(services.readings(), ROUND_NANOS);
         peers.round(messages, findings);
         logGroups();
+        logZones();
     }
 
     private void sampleFiles() {
@@ -138,6 +145,24 @@ public final class HostMonitor implements AutoCloseable {
     /** Drops a member that has stopped. */
     public void forget(Member member) {
         announced.remove(member);
+        zoneLogs.remove(member);
+    }
+
+    /** Logs the findings of {@link ZoneRule} for a member whose group has changed, while there are any. */
+    public void checkZones(Member member) {
+        if (!Reading.findings(member.zones()).isEmpty()) {
+            zoneLogs.putIfAbsent(member, new FindingLog(member.group()));
+        }
+    }
+
+    /** A placement may last for good, so it takes none of the places in {@link #followed}. */
+    private void logZones() {
+        zoneLogs.entrySet().stream().limit(MAX_LOGGED_GROUPS).forEach(entry -> {
+            entry.getValue().log(entry.getKey().zones(), ROUND_NANOS);
+            if (entry.getValue().isQuiet()) {
+                zoneLogs.remove(entry.getKey());
+            }
+        });
     }
 
     private void logGroups() {

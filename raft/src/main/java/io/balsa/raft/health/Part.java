@@ -22,6 +22,7 @@ public enum Part {
     LEADER,
     CONTACT,
     NETWORK,
+    ZONE,
     DISK,
     STATE,
     MEMORY,

@@ -1,5 +1,6 @@
 package io.balsa.raft.node;
 
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
@@ -10,6 +11,7 @@ import io.balsa.raft.health.MemberContacts;
 import io.balsa.raft.health.MemberRules;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Reading;
+import io.balsa.raft.health.ZoneRule;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Health;
@@ -32,6 +34,10 @@ final class HealthView implements HostMonitor.Member {
     private final MemberContacts contacts;
     private final Optional<HostMonitor> host;
     private final Clock clock;
+    private final NodeDescription description;
+
+    /** The members whose zones were last checked. Used by the driver only. */
+    private Configuration checked = Configuration.EMPTY;
 
     HealthView(RaftNode node, NodeDescription description, NodeLife life) {
         this.node = node;
@@ -40,10 +46,15 @@ final class HealthView implements HostMonitor.Member {
         this.contacts = driver.health().contacts;
         this.host = description.monitor;
         this.clock = description.clock;
+        this.description = description;
     }
 
     /** Called by the driver while it is awake, so a group that sleeps in good health costs its host's monitor nothing. */
     void announce() {
+        if (!description.metadata.isEmpty() && !checked.equals(node.members())) {
+            checked = node.members();
+            host.ifPresent(monitor -> monitor.checkZones(this));
+        }
         if (host.isPresent() && needsAttention()) {
             host.get().follow(this);
         }
@@ -88,6 +99,12 @@ final class HealthView implements HostMonitor.Member {
                 contacts.silent(status.configuration().allVoters(), clock.nanoTime())));
     }
 
+    @Override
+    public List<Reading> zones() {
+        Configuration members = node.members();
+        return life.hasStopped() ? List.of() : ZoneRule.of(members, description.metadataOf(members));
+    }
+
     /** What operators get, who find out themselves which members are down. */
     HealthReport report() {
         HealthReport report = driver.health().report();
@@ -100,6 +117,7 @@ final class HealthView implements HostMonitor.Member {
                 }
             }
         });
+        findings.addAll(Reading.findings(zones()));
         return report.with(findings, Set.of());
     }
 

@@ -210,6 +210,8 @@ class DistributedSystemFileTest {
     @Tag("slow")
     void theExampleRunsACluster() throws IOException {
         start(Files.readString(EXAMPLE));
+        assertThat(nodes.get(0).node().health().findings())
+                .noneMatch(finding -> finding.part().equals("zone"));
         nodes.get(0).run("kv", "put", "greeting", "hello", "--timeout", "1m").succeeded();
         assertThat(nodes.get(1).run("kv", "get", "greeting", "--timeout", "1m").succeeded())
                 .contains("hello");
@@ -217,7 +219,7 @@ class DistributedSystemFileTest {
 
     @Test
     @Tag("slow")
-    void everyOutputShowsTheMetadata() throws Exception {
+    void everyOutputShowsTheMetadataAndTheZoneAtRisk() throws Exception {
         start(Files.readString(EXAMPLE)
                 .replace("{zone: b}", "{zone: a, note: \"机架\\n\\e[2J\"}")
                 .replace(", metadata: {zone: c}", ""));
@@ -236,6 +238,17 @@ class DistributedSystemFileTest {
                         get(node, "/v1/members")))
                 .allSatisfy(json ->
                         assertThat(json.get("members")).asString().contains("metadata={zone=a}", "note=机架\n\033[2J"));
+
+        String warning = "the loss of zone 'a' (n1, n2) would cost the quorum";
+        await().untilAsserted(() -> {
+            assertThat(node.node().clusterHealth().warnings()).asString().containsOnlyOnce(warning);
+            assertThat(node.run("health").succeeded()).containsOnlyOnce(warning);
+            assertThat(get(node, "/v1/health?report=true"))
+                    .containsEntry("healthy", true)
+                    .extractingByKey("warnings")
+                    .asString()
+                    .containsOnlyOnce(warning);
+        });
     }
 
     private static Map<String, Object> get(ServedNode node, String path) throws IOException {

@@ -92,6 +92,11 @@ public final class CapManager implements AutoCloseable {
         if (members > 0) {
             options.consistency().requireNodes(members);
         }
+        return startUnchecked(options, node);
+    }
+
+    /** Like {@link #start}, for a caller that has checked the number of copies. */
+    static CapManager startUnchecked(CapOptions options, CapNode node) {
         CapManager manager = new CapManager(options, node, SystemClock.INSTANCE);
         manager.run();
         return manager;

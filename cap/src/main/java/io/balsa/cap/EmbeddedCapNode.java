@@ -3,7 +3,9 @@ package io.balsa.cap;
 import io.balsa.cap.gossip.GossipNode;
 import io.balsa.cap.gossip.MapRecovery;
 import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -17,6 +19,7 @@ import java.util.function.BiConsumer;
 
 /** A {@link CoordinationNode}, perhaps with replicated maps, as a {@link CapManager} sees it. */
 public final class EmbeddedCapNode implements CapNode {
+    private static final Log LOG = Log.of(EmbeddedCapNode.class);
     private static final String TOPIC = "cap";
     /** A leader that is there answers sooner; then another attempt begins. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -44,15 +47,32 @@ public final class EmbeddedCapNode implements CapNode {
      *
      * @param maps of this node, such as {@code CapMaps.of(node, options).node()}: a recovery waits until they agree with those of all
      *     connected nodes
-     * @throws IllegalArgumentException if the cluster has fewer nodes than there shall be copies
+     * @throws IllegalArgumentException if the cluster has fewer nodes than there shall be copies, and has never removed one
      * @throws IllegalStateException if the node has a manager already
      */
     public static CapManager watch(CoordinationNode node, CapOptions options, Optional<GossipNode> maps) {
+        checkCopies(options.consistency(), node.members());
         MemberMessages messages = node.memberMessages();
-        CapManager manager = CapManager.start(
+        CapManager manager = CapManager.startUnchecked(
                 options, new EmbeddedCapNode(node, (member, message) -> messages.send(TOPIC, member, message), maps));
         messages.receive(TOPIC, new Receiver(manager));
         return manager;
+    }
+
+    /** Workers have copies too. After a removal, the remaining nodes must still restart: their quorum has to add the replacement. */
+    private static void checkCopies(ConsistencyOptions options, Configuration members) {
+        // A node that joins a cluster does not know its members yet.
+        if (members.isEmpty()) {
+            return;
+        }
+        try {
+            options.requireNodes(members.members().size());
+        } catch (IllegalArgumentException tooFew) {
+            if (members.removed().isEmpty()) {
+                throw tooFew;
+            }
+            LOG.warn("{}", tooFew.getMessage());
+        }
     }
 
     @Override

@@ -72,7 +72,7 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     }
 
     /**
-     * Sets the metadata of a listed member, which {@link io.balsa.raft.port.NodeStatus#metadata} and the operators' tools show. It is not
+     * Sets the metadata of a listed member, which {@link RaftGroup#metadata} and the operators' tools show. It is not
      * replicated, so give every node that of all members. With the key {@code zone}, health warns if the loss of one zone would cost the quorum.
      */
     public B metadata(String nodeId, Map<String, String> metadata) {

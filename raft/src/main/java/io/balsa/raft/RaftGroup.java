@@ -291,6 +291,11 @@ public final class RaftGroup<M> implements AutoCloseable {
         return node.health();
     }
 
+    /** The metadata that this node was configured with, for each current member that has some. Immutable. */
+    public Map<NodeId, Map<String, String>> metadata() {
+        return node.metadata();
+    }
+
     /** Whether the cluster works, and how many more failures it survives, as this node knew it a second ago. Sends no request, and does not wait. */
     public ClusterHealth clusterHealth() {
         return node.clusterHealth();

@@ -245,6 +245,7 @@ class GroupCommandsTest {
                 .hasMessageContaining("'n9' has metadata, but is not one of the members");
         try (RaftGroup<?> group = start(builder("one", "n1").metadata("n1", metadata), false)) {
             group.awaitReady(WAIT);
+            assertThat(group.metadata()).isEqualTo(Map.of(group.id(), metadata));
             assertThat(balsa("member list").succeeded()).contains("zone=west");
             assertThat(group.health().findings()).asString().contains(warning);
         }

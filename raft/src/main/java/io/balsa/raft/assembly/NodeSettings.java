@@ -12,6 +12,7 @@ import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.EncryptionKeys;
 import io.balsa.raft.storage.OwnListEntry;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -103,7 +104,7 @@ public final class NodeSettings {
     /** Replaces the metadata of a member. */
     public void setMetadata(String nodeId, Map<String, String> entries) {
         Map<String, Map<String, String>> all = new HashMap<>(metadata);
-        all.put(NodeId.of(nodeId).name(), Map.copyOf(entries));
+        all.put(NodeId.of(nodeId).name(), Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(entries))));
         all.values().removeIf(Map::isEmpty);
         metadata = Map.copyOf(all);
     }

@@ -14,8 +14,10 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
  * @param warmup see {@link LeaderWarmup}; none from a version that does not send it
  * @param awaitsCommits whether reads wait at this follower, or have waited since its last report
  * @param heard the members that a leader hears, including itself; empty from a follower, or a version that does not send them
+ * @param metadata of the members; only in a report to an operator
  */
 public record HealthReport(
         long appliedIndex,
@@ -47,7 +50,8 @@ public record HealthReport(
         boolean validatesFaster,
         LeaderWarmup.Summary warmup,
         boolean awaitsCommits,
-        Set<NodeId> heard) {
+        Set<NodeId> heard,
+        Map<NodeId, Map<String, String>> metadata) {
     private static final String PART = "balsa-health";
     private static final long TIMEOUT_MILLIS = 2_000;
 
@@ -59,6 +63,8 @@ public record HealthReport(
     private static final int MAX_DETAIL_LENGTH = 700;
     private static final int MAX_PART_LENGTH = 20;
     private static final int MAX_HEARD = 128;
+
+    private static final int MAX_METADATA_LENGTH = 10_000;
 
     /** A report that does not say who is heard. */
     public HealthReport(
@@ -87,10 +93,16 @@ public record HealthReport(
                 validatesFaster,
                 warmup,
                 awaitsCommits,
-                Set.of());
+                Set.of(),
+                Map.of());
     }
 
     public HealthReport with(List<Health.Finding> newFindings, Set<NodeId> newHeard) {
+        return with(newFindings, newHeard, metadata);
+    }
+
+    public HealthReport with(
+            List<Health.Finding> newFindings, Set<NodeId> newHeard, Map<NodeId, Map<String, String>> newMetadata) {
         return new HealthReport(
                 appliedIndex,
                 logLagNanos,
@@ -104,7 +116,8 @@ public record HealthReport(
                 validatesFaster,
                 warmup,
                 awaitsCommits,
-                newHeard);
+                newHeard,
+                newMetadata);
     }
 
     /** Whether a request is that of {@link #ask}. */
@@ -168,6 +181,7 @@ public record HealthReport(
             for (NodeId member : named) {
                 out.writeUTF(member.value());
             }
+            writeMetadata(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -194,10 +208,42 @@ public record HealthReport(
                                     ? LeaderWarmup.Summary.NONE
                                     : new LeaderWarmup.Summary(in.readLong(), in.readUnsignedByte()),
                             in.available() > 0 && in.readBoolean(),
-                            readHeard(in)));
+                            readHeard(in),
+                            readMetadata(in)));
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }
+    }
+
+    private void writeMetadata(DataOutputStream out) throws IOException {
+        out.writeShort(metadata.size());
+        for (NodeId member : new TreeSet<>(metadata.keySet())) {
+            out.writeUTF(member.value());
+            out.writeInt(metadata.get(member).size());
+            for (Map.Entry<String, String> entry : metadata.get(member).entrySet()) {
+                out.writeUTF(shortened(entry.getKey()));
+                out.writeUTF(shortened(entry.getValue()));
+            }
+        }
+    }
+
+    /** Earlier versions accepted metadata of any length, and {@code writeUTF} does not. */
+    private static String shortened(String text) {
+        return text.codePointCount(0, text.length()) <= MAX_METADATA_LENGTH
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_METADATA_LENGTH)) + "…";
+    }
+
+    private static Map<NodeId, Map<String, String>> readMetadata(DataInputStream in) throws IOException {
+        Map<NodeId, Map<String, String>> metadata = new TreeMap<>();
+        for (int members = in.available() == 0 ? 0 : in.readUnsignedShort(); members > 0; members--) {
+            Map<String, String> entries = new TreeMap<>();
+            metadata.put(NodeId.of(in.readUTF()), entries);
+            for (int left = in.readInt(); left > 0; left--) {
+                entries.put(in.readUTF(), in.readUTF());
+            }
+        }
+        return metadata;
     }
 
     private static Set<NodeId> readHeard(DataInputStream in) throws IOException {

@@ -406,12 +406,6 @@ public final class ClientCodec {
                         .setEndsSoon(life.endsSoon())));
         status.memory().ifPresent(use -> builder.setMemory(ResourceCodec.toProto(use)));
         status.connections().ifPresent(counts -> builder.setConnections(ResourceCodec.toProto(counts)));
-        status.metadata()
-                .forEach((member, entries) -> entries.forEach(
-                        (key, value) -> builder.addMetadata(ClientResponseFrame.MemberMetadata.newBuilder()
-                                .setNodeId(member.value())
-                                .setKey(key)
-                                .setValue(value))));
         status.voters().forEach(voter -> builder.addVoters(voter.value()));
         for (MemberProgress progress : status.progress()) {
             builder.addProgress(ClientResponseFrame.Progress.newBuilder()
@@ -444,11 +438,6 @@ public final class ClientCodec {
         for (ClientResponseFrame.ClientAddress member : status.getClientAddressesList()) {
             clientAddresses.put(nodeId(member.getNodeId()), member.getAddress());
         }
-        Map<NodeId, Map<String, String>> metadata = new HashMap<>();
-        for (ClientResponseFrame.MemberMetadata entry : status.getMetadataList()) {
-            metadata.computeIfAbsent(nodeId(entry.getNodeId()), member -> new HashMap<>())
-                    .put(entry.getKey(), entry.getValue());
-        }
         return new NodeStatus(
                 status.getClusterId(),
                 nodeId(status.getNodeId()),
@@ -470,8 +459,7 @@ public final class ClientCodec {
                 status.hasMemory() ? Optional.of(ResourceCodec.fromProto(status.getMemory())) : Optional.empty(),
                 status.hasConnections()
                         ? Optional.of(ResourceCodec.fromProto(status.getConnections()))
-                        : Optional.empty(),
-                metadata);
+                        : Optional.empty());
     }
 
     private static Optional<Exclusion> exclusion(ClientResponseFrame.Status status) throws MalformedFrameException {

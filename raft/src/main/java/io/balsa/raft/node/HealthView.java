@@ -118,7 +118,7 @@ final class HealthView implements HostMonitor.Member {
             }
         });
         findings.addAll(Reading.findings(zones()));
-        return report.with(findings, Set.of());
+        return report.with(findings, Set.of(), node.metadata());
     }
 
     /** A node that has stopped measures nothing. */

@@ -68,7 +68,7 @@ final class NodeDescription implements Cloneable {
                 ? Map.of()
                 : members.members().stream()
                         .filter(member -> metadata.containsKey(member.name()))
-                        .collect(Collectors.toMap(member -> member, member -> metadata.get(member.name())));
+                        .collect(Collectors.toUnmodifiableMap(member -> member, member -> metadata.get(member.name())));
     }
 
     /** A copy that later calls of the builder do not change. */

@@ -366,7 +366,6 @@ public final class RaftNode implements RaftService, AutoCloseable {
                         observed.lastIndex(),
                         stopped ? List.of() : driver.progress(),
                         membership.exclusion())
-                .withMetadata(description.metadataOf(observed.configuration()))
                 .withVersion(BalsaVersion.known())
                 .withClientAddresses(
                         machinery.clientAddresses(observed.configuration().members()));
@@ -375,6 +374,11 @@ public final class RaftNode implements RaftService, AutoCloseable {
     /** How well this node keeps up, and what is wrong with it or other members. Does not wait, even while the node hangs. */
     public Health health() {
         return health.health();
+    }
+
+    /** The metadata that this node was configured with, for each current member that has some. Immutable. */
+    public Map<NodeId, Map<String, String>> metadata() {
+        return description.metadataOf(members());
     }
 
     /** Whether the cluster works, and how many more failures it survives, as this node knew it a second ago. Sends no request, and does not wait. */
@@ -535,7 +539,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
             return this;
         }
 
-        /** The {@linkplain NodeStatus#metadata metadata} of members, by {@link NodeId#name}. Don't modify the inner maps afterwards. */
+        /** The {@linkplain RaftNode#metadata metadata} of members, by {@link NodeId#name}. Don't modify the inner maps afterwards. */
         public Builder metadata(Map<String, Map<String, String>> value) {
             description.metadata = Map.copyOf(value);
             return this;

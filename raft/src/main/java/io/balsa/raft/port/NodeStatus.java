@@ -4,13 +4,10 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The status of a server, as the server itself reports it.
@@ -29,7 +26,6 @@ import java.util.stream.Collectors;
  * @param certificate the life of its certificate; empty without one, or if it does not say
  * @param memory how much of its memory budget is used; empty if it does not say
  * @param connections the connections on its client port; empty if it does not say
- * @param metadata of each member that has some in this server's configuration, such as its {@code zone}
  */
 public record NodeStatus(
         String clusterId,
@@ -50,8 +46,7 @@ public record NodeStatus(
         Map<NodeId, String> clientAddresses,
         Optional<CertificateLife> certificate,
         Optional<MemoryUse> memory,
-        Optional<ConnectionCounts> connections,
-        Map<NodeId, Map<String, String>> metadata) {
+        Optional<ConnectionCounts> connections) {
     public NodeStatus {
         Objects.requireNonNull(clusterId, "clusterId");
         Objects.requireNonNull(id, "id");
@@ -66,55 +61,6 @@ public record NodeStatus(
         Objects.requireNonNull(certificate, "certificate");
         Objects.requireNonNull(memory, "memory");
         Objects.requireNonNull(connections, "connections");
-        metadata = metadata.isEmpty()
-                ? Map.of()
-                : metadata.entrySet().stream()
-                        .collect(Collectors.toUnmodifiableMap(
-                                Map.Entry::getKey, member -> Map.copyOf(member.getValue())));
-    }
-
-    /** The status of a server that has no metadata of members. */
-    public NodeStatus(
-            String clusterId,
-            NodeId id,
-            Role role,
-            long term,
-            Optional<LeaderHint> leader,
-            Configuration configuration,
-            long commitIndex,
-            long lastApplied,
-            long snapshotIndex,
-            long firstIndex,
-            long lastIndex,
-            List<MemberProgress> progress,
-            Optional<Exclusion> exclusion,
-            Optional<StateSize> stateSize,
-            Optional<String> version,
-            Map<NodeId, String> clientAddresses,
-            Optional<CertificateLife> certificate,
-            Optional<MemoryUse> memory,
-            Optional<ConnectionCounts> connections) {
-        this(
-                clusterId,
-                id,
-                role,
-                term,
-                leader,
-                configuration,
-                commitIndex,
-                lastApplied,
-                snapshotIndex,
-                firstIndex,
-                lastIndex,
-                progress,
-                exclusion,
-                stateSize,
-                version,
-                clientAddresses,
-                certificate,
-                memory,
-                connections,
-                Map.of());
     }
 
     /** The status of a server that says nothing about its memory and its connections. */
@@ -291,36 +237,6 @@ public record NodeStatus(
         return with(stateSize, version, clientAddresses, certificate, memory, Optional.of(counts));
     }
 
-    /** The same status with the metadata of members. */
-    public NodeStatus withMetadata(Map<NodeId, Map<String, String>> byMember) {
-        return new NodeStatus(
-                clusterId,
-                id,
-                role,
-                term,
-                leader,
-                configuration,
-                commitIndex,
-                lastApplied,
-                snapshotIndex,
-                firstIndex,
-                lastIndex,
-                progress,
-                exclusion,
-                stateSize,
-                version,
-                clientAddresses,
-                certificate,
-                memory,
-                connections,
-                byMember);
-    }
-
-    /** The metadata of one member, sorted by key; empty if it has none. */
-    public Map<String, String> metadataOf(NodeId member) {
-        return Collections.unmodifiableMap(new TreeMap<>(metadata.getOrDefault(member, Map.of())));
-    }
-
     private NodeStatus with(
             Optional<StateSize> size,
             Optional<String> balsaVersion,
@@ -347,8 +263,7 @@ public record NodeStatus(
                 addresses,
                 life,
                 use,
-                counts,
-                metadata);
+                counts);
     }
 
     /** All voters, ordered by id. */

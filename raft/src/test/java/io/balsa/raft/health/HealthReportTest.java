@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HealthReportTest {
@@ -33,6 +34,14 @@ class HealthReportTest {
     }
 
     @Test
+    void metadataArrivesUnchangedUnlessItIsVeryLong() {
+        Map<String, String> entries = Map.of("zone", "a\n", "", "😀".repeat(20_000));
+        byte[] bytes = REPORT.with(List.of(), Set.of(), Map.of(N1, entries)).encode();
+        assertThat(HealthReport.decode(bytes).orElseThrow().metadata())
+                .isEqualTo(Map.of(N1, Map.of("zone", "a\n", "", "😀".repeat(10_000) + "…")));
+    }
+
+    @Test
     void theFieldsOfALaterVersionAreIgnored() {
         byte[] bytes = REPORT.encode();
         assertThat(HealthReport.decode(Arrays.copyOf(bytes, bytes.length + 9))).contains(REPORT);
@@ -50,8 +59,8 @@ class HealthReportTest {
     void everyTruncationIsRejectedAndNoChangedByteThrowsOrReachesATerminal() {
         byte[] bytes = REPORT.encode();
         // A report may end before each field that was appended later.
-        Map<Integer, Long> warmupByLength =
-                Map.of(bytes.length - 3 - Long.BYTES, 0L, bytes.length - 2, 4L, bytes.length - 1, 4L);
+        Map<Integer, Long> warmupByLength = Map.of(
+                bytes.length - 5 - Long.BYTES, 0L, bytes.length - 4, 4L, bytes.length - 3, 4L, bytes.length - 2, 4L);
         for (int at = 0; at < bytes.length; at++) {
             assertThat(HealthReport.decode(Arrays.copyOf(bytes, at))
                             .map(report -> report.warmup().nanos()))

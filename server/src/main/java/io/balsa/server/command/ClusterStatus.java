@@ -288,6 +288,23 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
                 .orElse(health);
     }
 
+    /** The members' metadata. Where the nodes' configurations differ, a member's own counts. */
+    Map<NodeId, Map<String, String>> metadata() {
+        Map<NodeId, Map<String, String>> all = new TreeMap<>();
+        for (Answer answer : answers) {
+            if (answer.health().isPresent()
+                    && answer.status().filter(this::isInThisCluster).isPresent()) {
+                NodeId self = answer.status().get().id();
+                answer.health()
+                        .get()
+                        .metadata()
+                        .forEach((member, entries) ->
+                                all.merge(member, entries, (known, own) -> member.equals(self) ? own : known));
+            }
+        }
+        return all;
+    }
+
     /** What each member says about itself, or else what another one has heard from it. */
     private List<Health.Finding> findings() {
         Map<NodeId, List<Health.Finding>> byMember = new TreeMap<>();

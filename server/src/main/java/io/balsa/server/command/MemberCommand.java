@@ -213,7 +213,7 @@ public final class MemberCommand {
                 .with(
                         "members",
                         configuration.members().stream()
-                                .map(id -> MemberJson.of(id, status))
+                                .map(id -> MemberJson.of(id, status, view.metadata()))
                                 .toList())
                 .with("removed", removed(configuration));
     }
@@ -225,10 +225,10 @@ public final class MemberCommand {
         for (NodeId id : configuration.members()) {
             rows.add(row(id, status));
         }
-        if (!status.metadata().isEmpty()) {
+        if (!view.metadata().isEmpty()) {
             Iterator<String> cells = Stream.concat(
                             Stream.of("METADATA"),
-                            configuration.members().stream().map(id -> metadata(id, status)))
+                            configuration.members().stream().map(id -> metadata(id, view)))
                     .iterator();
             rows.replaceAll(
                     row -> Stream.concat(row.stream(), Stream.of(cells.next())).toList());
@@ -251,9 +251,9 @@ public final class MemberCommand {
         return lines;
     }
 
-    private static String metadata(NodeId id, NodeStatus status) {
+    private static String metadata(NodeId id, ClusterStatus view) {
         StringJoiner text = new StringJoiner(", ").setEmptyValue("-");
-        status.metadataOf(id).forEach((key, value) -> text.add(key + "=" + value));
+        view.metadata().getOrDefault(id, Map.of()).forEach((key, value) -> text.add(key + "=" + value));
         return text.toString();
     }
 

@@ -52,7 +52,7 @@ public final class MemberJson {
     }
 
     /** What the cluster knows of a member. Only the leader knows how far its log reaches. */
-    public static Map<String, Object> of(NodeId id, NodeStatus status) {
+    public static Map<String, Object> of(NodeId id, NodeStatus status, Map<NodeId, Map<String, String>> metadata) {
         Map<String, Object> json = new JsonObject()
                 .with("id", id)
                 .with("role", roleOf(id, status.configuration()))
@@ -60,10 +60,8 @@ public final class MemberJson {
                 .withPresent(
                         "clientAddress",
                         Optional.ofNullable(status.clientAddresses().get(id)))
-                .with("leader", leads(id, status));
-        if (status.metadata().containsKey(id)) {
-            json.put("metadata", status.metadataOf(id));
-        }
+                .with("leader", leads(id, status))
+                .withPresent("metadata", Optional.ofNullable(metadata.get(id)));
         progressOf(id, status).ifPresent(progress -> {
             json.put("matchIndex", progress.matchIndex());
             json.put("caughtUp", progress.caughtUp());

@@ -224,7 +224,7 @@ class DistributedSystemFileTest {
                 .replace("{zone: b}", "{zone: a, note: \"机架\\n\\e[2J\"}")
                 .replace(", metadata: {zone: c}", ""));
         ServedNode node = nodes.get(2);
-        assertThat(node.node().status().metadata())
+        assertThat(node.node().metadata())
                 .isEqualTo(Map.of(
                         NodeId.of("n1"),
                         Map.of("zone", "a"),
@@ -282,6 +282,19 @@ class DistributedSystemFileTest {
                 .isNotIn(ExitCode.OK.code(), ExitCode.USAGE.code());
         assertThat(last.run("kv", "get", "greeting", "--timeout", "1m").succeeded())
                 .contains("hello");
+    }
+
+    @Test
+    @Tag("slow")
+    void aNodeRestartsWhileARemovalLeavesFewerNodesThanReplicas() throws IOException {
+        start(Files.readString(EXAMPLE).replace("follow_node_list: true", "follow_node_list: false"));
+        nodes.get(0).run("member", "remove", "n3", "--timeout", "1m").succeeded();
+        nodes.remove(2).close();
+        await().until(() -> nodes.get(1).node().members().members().size() == 2);
+        nodes.remove(1).close();
+
+        nodes.add(ServedNode.start(directory.resolve("2.yaml")));
+        nodes.get(1).node().awaitReady(JarProcess.PATIENCE);
     }
 
     @Test

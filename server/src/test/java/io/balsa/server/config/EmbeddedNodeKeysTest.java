@@ -59,9 +59,10 @@ class EmbeddedNodeKeysTest {
         }
     }
 
-    /** By the rule of spring-boot.md. The list of nodes is a map of addresses; roles and metadata have no effect on a server either. */
+    /** By the rule of spring-boot.md. The list of nodes is a map of addresses. */
     private static String propertyOf(ConfigKey key) {
         return key.path()
+                .replace("nodes[].role", "workers")
                 .replace("nodes[].metadata", "metadata")
                 .replaceFirst("^(node|cluster)\\.id$", "$1-id")
                 .replaceFirst("^(node|cluster)\\.", "")

@@ -102,6 +102,11 @@ public final class CoordinationNode implements AutoCloseable {
         return node.health();
     }
 
+    /** The metadata that this node was configured with, for each current member that has some. Immutable. */
+    public Map<NodeId, Map<String, String>> metadata() {
+        return node.metadata();
+    }
+
     /** Whether the cluster works, and how many more failures it survives, as this node knew it a second ago. Sends no request, and does not wait. */
     public ClusterHealth clusterHealth() {
         parts.monitor().refresh();
@@ -319,7 +324,7 @@ public final class CoordinationNode implements AutoCloseable {
         }
 
         /**
-         * Sets the metadata of a listed member, which {@link NodeStatus#metadata} and the operators' tools show. It is not
+         * Sets the metadata of a listed member, which {@link CoordinationNode#metadata} and the operators' tools show. It is not
          * replicated, so give every node that of all members. With the key {@code zone}, health warns if the loss of one zone would cost the quorum.
          */
         public Builder metadata(String nodeId, Map<String, String> metadata) {

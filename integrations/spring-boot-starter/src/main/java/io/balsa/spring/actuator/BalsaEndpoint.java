@@ -51,6 +51,7 @@ public class BalsaEndpoint {
 
     private static List<Map<String, Object>> members(CoordinationNode node) {
         NodeStatus status = node.status();
+        Map<NodeId, Map<String, String>> metadata = node.metadata();
         Set<NodeId> reachable = node.reachableMembers();
         return status.configuration().members().stream()
                 .map(id -> {
@@ -64,8 +65,8 @@ public class BalsaEndpoint {
                                     .filter(leader -> leader.id().equals(id))
                                     .isPresent());
                     member.put("reachable", reachable.contains(id));
-                    if (status.metadata().containsKey(id)) {
-                        member.put("metadata", status.metadataOf(id));
+                    if (metadata.containsKey(id)) {
+                        member.put("metadata", metadata.get(id));
                     }
                     status.progress().stream()
                             .filter(progress -> progress.id().equals(id))

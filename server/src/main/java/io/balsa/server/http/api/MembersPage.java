@@ -19,18 +19,16 @@ import java.util.concurrent.CompletionException;
 final class MembersPage {
     private MembersPage() {}
 
-    /** Only the leader knows the places of all members, so another node asks it. A leader of an earlier version sends no metadata. */
+    /** Only the leader knows the places of all members, so another node asks it. */
     static Map<String, Object> of(CoordinationNode node, StateClient client) {
         NodeStatus own = node.status();
-        NodeStatus status = ofLeader(own, client)
-                .map(leader -> leader.metadata().isEmpty() ? leader.withMetadata(own.metadata()) : leader)
-                .orElse(own);
+        NodeStatus status = ofLeader(own, client).orElse(own);
         Set<NodeId> reachable = node.reachableMembers();
         return Map.of(
                 "members",
                 status.configuration().members().stream()
                         .map(id -> {
-                            Map<String, Object> member = MemberJson.of(id, status);
+                            Map<String, Object> member = MemberJson.of(id, status, node.metadata());
                             member.put("reachable", reachable.contains(id));
                             lastIndex(id, status, own).ifPresent(last -> {
                                 member.put("matchIndex", last);

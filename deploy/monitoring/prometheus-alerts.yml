@@ -18,18 +18,18 @@ groups:
           summary: "Prometheus gets no metrics from the node at {{ $labels.instance }}"
           description: "The node is down or out of reach, or it refuses the scrape. The page Targets of Prometheus has the reason."
       - alert: BalsaHasNoLeader
-        expr: max by (cluster) (balsa_raft_leader_known) == 0
+        expr: max by (cluster, group) (balsa_raft_leader_known) == 0
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "No node of cluster {{ $labels.cluster }} knows a leader"
+          summary: "No node of cluster {{ $labels.cluster }} knows a leader{{ with $labels.group }} in group {{ . }}{{ end }}"
           description: "The cluster takes no commands, and locks can't be renewed. /readyz of each node names the members that it can't reach."
       - alert: BalsaNodeHasNoLeader
-        expr: balsa_raft_leader_known == 0 and on (cluster) max by (cluster) (balsa_raft_leader_known) == 1
+        expr: balsa_raft_leader_known == 0 and on (cluster, group) max by (cluster, group) (balsa_raft_leader_known) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} does not reach the leader"
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} does not reach the leader{{ with $labels.group }} in group {{ . }}{{ end }}"
           description: "The other nodes have a leader. Check the network of this node, and its log."
       - alert: BalsaMemberIsSilent
         expr: balsa_raft_follower_silence_seconds > 10
@@ -43,10 +43,11 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} is hung, behind or corrupt ({{ $labels.part }})"
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} is halted, hung, behind or corrupt ({{ $labels.part }})"
           description: "It can't stand in for another node. balsa health and its log say what to do."
+      # The other parts have rules of their own.
       - alert: BalsaMemberIsSlow
-        expr: balsa_health == 1
+        expr: balsa_health{part!~"leader|contact|network|state|certificate"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

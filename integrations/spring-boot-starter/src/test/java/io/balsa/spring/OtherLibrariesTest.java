@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
+import io.balsa.raft.port.NodeServices;
 import io.balsa.spring.actuator.BalsaEndpoint;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.micrometer.core.instrument.Meter;
@@ -95,6 +96,18 @@ class OtherLibrariesTest {
     private static Object answer(ConfigurableApplicationContext context, String... path) {
         Object endpoint = context.getBean("healthEndpoint");
         return ReflectionTestUtils.invokeMethod(endpoint, "healthForPath", (Object) path);
+    }
+
+    @Test
+    void aFindingIsADetailAndChangesNoStatus() {
+        NodeServices services = application.getBean(CoordinationNode.class).services();
+        services.register("mail", "a component", () -> false);
+        Awaitility.await().untilAsserted(() -> {
+            assertThat(details(application, "balsa").toString())
+                    .contains("'mail' of node n1 is unhealthy", "1 of 1 voter works", "state=RUNNING");
+            assertThat(health(application, "readiness")).isEqualTo("UP");
+        });
+        services.unregister("mail");
     }
 
     @Test

@@ -71,8 +71,9 @@ final class NodeHealth {
         List<Health.Finding> findings = vitals.findings();
         log.update(findings, elapsedNanos);
         skippableLooks = hasCalls || !findings.isEmpty() ? 0 : SKIPPED_LOOKS_ASLEEP;
-        if (parts.watch().isDeposed() || findings.stream().anyMatch(Health.Finding::isProblem)) {
+        if (parts.watch().isDeposed() || !findings.stream().allMatch(Part.OUTPUT::isNamedBy)) {
             // A sleeping driver neither reports nor finds out whether it still leads.
+            // A blocked output would wake all groups.
             parts.heartbeats().ifPresent(HostHeartbeats.Replica::disturb);
         }
         boolean redirects = redirects();

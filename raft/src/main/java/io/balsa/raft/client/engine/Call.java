@@ -54,6 +54,9 @@ public abstract class Call<T> extends ChargedCall {
     /** The number of attempts that may have had an effect. */
     private int doubts;
 
+    /** Whether a server has sent it to the leader, as a diverged one does even with a read that needs none. */
+    private boolean wasRedirected;
+
     private boolean isLastAttempt;
     private boolean ended;
     private T result;
@@ -219,7 +222,8 @@ public abstract class Call<T> extends ChargedCall {
 
     /** Tries the server that leads or forwards, or else any. */
     final void attemptLeader() {
-        String leader = needsLeader() ? dispatcher.endpoints().leader().orElse(null) : null;
+        String leader =
+                needsLeader() || wasRedirected ? dispatcher.endpoints().leader().orElse(null) : null;
         if (leader == null) {
             attemptNext();
         } else {
@@ -412,6 +416,16 @@ public abstract class Call<T> extends ChargedCall {
 
     private void redirect(String from, Optional<LeaderHint> hint) {
         Endpoints endpoints = dispatcher.endpoints();
+        wasRedirected = hint.isPresent();
+        if (wasRedirected
+                && !needsLeader()
+                && endpoints
+                        .leader()
+                        .filter(known -> !failures.hasTriedInThisRound(known))
+                        .isPresent()) {
+            attemptLeader();
+            return;
+        }
         if (hint.isPresent() && endpoints.areAllRemote()) {
             if (failures.mayForward(from, hint.get())) {
                 dispatcher.route().follow(from, hint.get(), this);

@@ -34,7 +34,9 @@ public final class CallFailures {
             "feign.FeignException");
 
     private static final Set<String> CONNECT_TIMEOUTS = Set.of(
-            "org.apache.http.conn.ConnectTimeoutException", "org.apache.hc.client5.http.ConnectTimeoutException");
+            "java.net.http.HttpConnectTimeoutException",
+            "org.apache.http.conn.ConnectTimeoutException",
+            "org.apache.hc.client5.http.ConnectTimeoutException");
 
     /** The JDK's sockets and Jetty throw the same class for a timeout of a read. */
     private static final Set<String> CONNECT_TIMEOUT_MESSAGES = Set.of("Connect timed out", "Connect Timeout");
@@ -45,36 +47,19 @@ public final class CallFailures {
      * Whether the request certainly never reached an instance, so that another attempt can't repeat its effect: the connection
      * was refused or could not be made, or the host is unknown. After a timeout or a broken connection, that is unknown.
      *
-     * <p>This is the default rule of a {@link ServiceClient}, and knows only the JDK's exceptions. It leaves those of Spring's clients and Feign to
-     * {@link #isConnectFailure}, since calls that send several requests rely on not being retried after them.
-     */
-    public static boolean isNotSent(Throwable failure) {
-        Throwable cause = unwrap(failure);
-        return isJdkConnectError(cause) && !isReconnect(cause);
-    }
-
-    /**
-     * Like {@link #isNotSent}, for all the HTTP clients that this class knows. Retry on it if a call sends only one request: a failure does not show
-     * whether an earlier request of the call has taken effect.
-     *
      * <p>A client that follows a redirect or retries by itself, as Feign's default {@code Retryer} does, may report only its last connection.
      * Turn that off for requests that must not be carried out twice.
      */
-    public static boolean isConnectFailure(Throwable failure) {
+    public static boolean isNotSent(Throwable failure) {
         Throwable cause = transportCause(failure);
-        return isConnectError(cause) && !isReconnect(cause);
+        return isConnectFailure(cause) && !isReconnect(cause);
     }
 
-    private static boolean isJdkConnectError(Throwable cause) {
+    private static boolean isConnectFailure(Throwable cause) {
         return cause instanceof ConnectException
                 || cause instanceof NoRouteToHostException
                 || cause instanceof UnknownHostException
                 || cause instanceof UnresolvedAddressException
-                || cause.getClass().getName().equals("java.net.http.HttpConnectTimeoutException");
-    }
-
-    private static boolean isConnectError(Throwable cause) {
-        return isJdkConnectError(cause)
                 || CONNECT_TIMEOUTS.contains(cause.getClass().getName())
                 || (cause instanceof SocketTimeoutException
                         && CONNECT_TIMEOUT_MESSAGES.contains(String.valueOf(cause.getMessage())));
@@ -85,7 +70,7 @@ public final class CallFailures {
         return isThrownIn(failure, "sun.net.www.http.HttpClient.parseHTTP")
                 || Stream.of(failure.getSuppressed())
                         .anyMatch(earlier -> earlier instanceof IOException
-                                && !isConnectError(earlier)
+                                && !isConnectFailure(earlier)
                                 && isThrownIn(earlier, "okhttp3."));
     }
 

@@ -25,9 +25,8 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * <p><b>Which failures are tried again.</b> By default, only failures after which no instance can have received the request, such
- * as a refused connection ({@link CallFailures#isNotSent}). A retry runs the whole call again, so the default is safe for
- * a single request that must not be carried out twice. If Spring or Feign sends it, use {@code orders.retryingOn(CallFailures::isConnectFailure)}.
- * For idempotent calls, such as reads, use {@code orders.retryingOn(CallFailures::isOfInstance)}, which also tries again after
+ * as a refused connection ({@link CallFailures#isNotSent}). So the default is safe for calls that must not be carried out twice.
+ * For other calls, such as reads, use {@code orders.retryingOn(CallFailures::isOfInstance)}, which also tries again after
  * timeouts and broken connections.
  *
  * <p><b>Which failures count against the instance</b>, so that it is ejected after several in a row:

@@ -41,7 +41,6 @@ import okhttp3.RequestBody;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.springframework.web.client.RestClient;
-import org.springframework.web.client.RestClientException;
 import org.springframework.web.client.RestTemplate;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
@@ -88,12 +87,7 @@ class CallFailuresTest {
 
             assertThat(clients(address)).allSatisfy(client -> {
                 Throwable failure = catchThrowable(client);
-                assertThat(CallFailures.isConnectFailure(failure))
-                        .as("%s", failure)
-                        .isTrue();
-                assertThat(CallFailures.isNotSent(failure))
-                        .as("%s", failure)
-                        .isEqualTo(!(failure instanceof RestClientException));
+                assertThat(CallFailures.isNotSent(failure)).as("%s", failure).isTrue();
                 assertThat(CallFailures.isOfInstance(failure)).as("%s", failure).isTrue();
             });
         }
@@ -113,7 +107,7 @@ class CallFailuresTest {
             assertThat(clients((InetSocketAddress) server.getLocalSocketAddress()))
                     .allSatisfy(client -> {
                         Throwable failure = catchThrowable(client);
-                        assertThat(CallFailures.isNotSent(failure) || CallFailures.isConnectFailure(failure))
+                        assertThat(CallFailures.isNotSent(failure))
                                 .as("%s", failure)
                                 .isFalse();
                         assertThat(CallFailures.isOfInstance(failure))
@@ -164,8 +158,7 @@ class CallFailuresTest {
                         new CancellationException(),
                         new InterruptedException()))
                 .noneMatch(CallFailures::isOfInstance)
-                .noneMatch(CallFailures::isNotSent)
-                .noneMatch(CallFailures::isConnectFailure);
+                .noneMatch(CallFailures::isNotSent);
     }
 
     @Test
@@ -197,8 +190,7 @@ class CallFailuresTest {
                 dieAtSecondRequest(server);
                 assertThat(second.join())
                         .matches(CallFailures::isOfInstance)
-                        .matches(
-                                failure -> !CallFailures.isNotSent(failure) && !CallFailures.isConnectFailure(failure));
+                        .matches(failure -> !CallFailures.isNotSent(failure));
                 assertThat(catchThrowable(() -> post.to(instance))).matches(CallFailures::isNotSent);
             }
         }
@@ -230,8 +222,7 @@ class CallFailuresTest {
                         new CompletionException(Exceptions.propagate(new ConnectException())),
                         new SocketTimeoutException("Connect timed out"),
                         new SocketTimeoutException("Connect Timeout")))
-                .allMatch(CallFailures::isConnectFailure)
-                .noneMatch(CallFailures::isNotSent)
+                .allMatch(CallFailures::isNotSent)
                 .allMatch(CallFailures::isOfInstance);
         assertThat(List.of(
                         catchThrowable(() -> Mono.never().block(Duration.ofMillis(1))),
@@ -239,7 +230,6 @@ class CallFailuresTest {
                         new ReadTimeoutException(),
                         new IOException("after the request", new ConnectException())))
                 .noneMatch(CallFailures::isNotSent)
-                .noneMatch(CallFailures::isConnectFailure)
                 .allMatch(CallFailures::isOfInstance);
         assertThat(List.of(
                         Exceptions.propagate(new SQLException(new ConnectException())),
@@ -247,7 +237,6 @@ class CallFailuresTest {
                         Exceptions.propagate(new JsonParseException("not JSON")),
                         Exceptions.propagate(new IOException(new InterruptedException()))))
                 .noneMatch(CallFailures::isNotSent)
-                .noneMatch(CallFailures::isConnectFailure)
                 .noneMatch(CallFailures::isOfInstance);
     }
 }

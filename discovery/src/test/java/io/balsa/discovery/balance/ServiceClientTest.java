@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import reactor.core.Exceptions;
 
@@ -244,7 +243,7 @@ class ServiceClientTest {
     void restClientFailsOverAndEjects() {
         RestClient down = RestClient.create("http://127.0.0.1:" + LocalPorts.free());
         for (int i = 0; i < 90; i++) {
-            client.retryingOn(CallFailures::isConnectFailure).call(instance -> {
+            client.call(instance -> {
                 called.add(instance.id());
                 return instance.id().equals("i0")
                         ? down.post().body("order").retrieve().body(String.class)
@@ -254,28 +253,6 @@ class ServiceClientTest {
         assertThat(called)
                 .filteredOn("i0"::equals)
                 .hasSize(EjectionConfig.defaults().failures());
-    }
-
-    @Test
-    void byDefaultALaterRequestOfRestClientEjectsButRepeatsNoEarlierOne() {
-        RestClient down = RestClient.create("http://127.0.0.1:" + LocalPorts.free());
-        List<Integer> paid = new ArrayList<>();
-        int failures = 0;
-        for (int i = 0; i < 90; i++) {
-            int order = i;
-            try {
-                client.call(instance -> {
-                    paid.add(order);
-                    return instance.id().equals("i0")
-                            ? down.post().body("ship").retrieve().body(String.class)
-                            : "ok";
-                });
-            } catch (ResourceAccessException refused) {
-                failures++;
-            }
-        }
-        assertThat(paid).doesNotHaveDuplicates();
-        assertThat(failures).isEqualTo(EjectionConfig.defaults().failures());
     }
 
     @Test

@@ -1,10 +1,15 @@
 package io.balsa.bench;
 
+import io.balsa.bench.lock.Backend;
+import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -35,6 +40,12 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
     /** With fewer operations in flight, the JIT compilers would need minutes. */
     public static final int WARM_UP_OUTSTANDING = 256;
 
+    private static final long MIN_RAMP_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+    private static final long MAX_JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+    /** The first warm-up of each workload in this JVM, in their order. */
+    private static final Map<String, WarmUp> WARM_UPS = new LinkedHashMap<>();
+
     /** Operations per second, whose latency counts from when they were due; 0 for a closed loop. */
     @Param("0")
     public int rate;
@@ -47,6 +58,9 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
     private Pace pace;
     private ProcessCosts costs;
     private long operations;
+
+    /** Whether the warm-up currently has more operations in flight than the measurement. */
+    protected boolean isLoadRaised;
 
     /**
      * Starts what is measured.
@@ -78,6 +92,13 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
         return part;
     }
 
+    /** Starts servers, unless an earlier trial has left its own to this one. */
+    protected final LockService serve(Backend backend, Path directory) throws IOException, InterruptedException {
+        LockService servers = Turns.areTaken() ? Turns.sharedServers(backend) : closeLater(backend.serve(directory));
+        closeLater(servers::closeSessions);
+        return servers;
+    }
+
     /** Starts what is measured. */
     @Setup(Level.Trial)
     public final void start(BenchmarkParams benchmark) throws Exception {
@@ -88,6 +109,7 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
             loop = open(directory.path().toAbsolutePath());
             warmUp();
             warmedUp();
+            Turns.running = this;
         } catch (Exception e) {
             closeParts();
             throw e;
@@ -98,10 +120,20 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
         int limit = WarmUp.limitSeconds();
         boolean isLow = takesMoreLoad() && loop.outstanding() < WARM_UP_OUTSTANDING;
         ClosedLoop heavy = isLow ? loop.resized(WARM_UP_OUTSTANDING) : loop;
-        WarmUp first = WarmUp.run(() -> heavy.operate(submission, latencies), limit);
+        String workload = trial.id().replaceAll("-(outstanding|next)-\\w+", "");
+        if (!Turns.areTaken()) {
+            WARM_UPS.clear();
+        }
+        WarmUp first = WARM_UPS.get(workload);
+        if (first == null || !first.flat() || !isLow) {
+            isLoadRaised = isLow;
+            first = WarmUp.run(() -> heavy.operate(submission, latencies), limit);
+            WARM_UPS.putIfAbsent(workload, first);
+        }
         WarmUp last = first;
         if (rate > 0 || isLow) {
             heavy.drain();
+            isLoadRaised = false;
             if (rate > 0) {
                 loop = new Window(loop.outstanding());
                 pace = new Pace(rate);
@@ -109,11 +141,38 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
 
             // A low load takes branches that the compiler has left out.
             last = WarmUp.run(this::step, limit / 2);
-        } else {
-            first.reportStart();
+        } else if (WARM_UPS.keySet().iterator().next().equals(workload)) {
+            WARM_UPS.get(workload).reportStart();
         }
         Findings.current().put(WarmUp.FLAT, first.flat() && last.flat() ? 1 : 0, "");
         Findings.current().put("warm-up", first.rates().size(), "s");
+    }
+
+    /** Leaves the machine to other products. */
+    final void pause() throws TimeoutException {
+        loop.drain();
+        if (costs != null) {
+            costs.setIdle(true);
+        }
+    }
+
+    /** Refills the queues, so that the iteration measures a steady load. */
+    final void resume(IterationParams iteration) throws IOException, TimeoutException {
+        if (costs != null) {
+            costs.setIdle(false);
+        }
+        beginIteration(iteration);
+        long began = System.nanoTime();
+        // A window counts starts, of which the first ones do not wait.
+        for (int i = 0; i < loop.outstanding() * (loop instanceof Window ? 2 : 1); i++) {
+            step();
+        }
+        // A slow product responds in waves, so iterations must not all start in the same phase.
+        long filled = System.nanoTime();
+        long jitter = ThreadLocalRandom.current().nextLong(1 + Math.min(filled - began, MAX_JITTER_NANOS));
+        while (System.nanoTime() - filled < MIN_RAMP_NANOS + jitter) {
+            step();
+        }
     }
 
     /** The load continues between iterations, but what completes there is not part of the score. */

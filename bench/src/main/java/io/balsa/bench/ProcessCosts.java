@@ -17,10 +17,15 @@ public final class ProcessCosts {
     /** The finding for the client's part of that time, if the servers are separate processes. */
     public static final String CLIENT_SHARE = "client's CPU";
 
+    /** The finding for their CPU time during the turns of other products, in percent of one core. */
+    public static final String IDLE = "idle CPU";
+
     private static final double MIN_THREAD_SHARE = 0.01;
 
     private final Map<ProcessHandle, ProcessMeter> meters = new LinkedHashMap<>();
     private final ServerProfilers profilers;
+    private final Map<ProcessHandle, Double> idleMicros = new HashMap<>();
+    private long idleNanos;
 
     /** @param trial JMH's name for the directory of its profiles */
     ProcessCosts(String trial) throws IOException {
@@ -34,14 +39,31 @@ public final class ProcessCosts {
     /** This JVM, and then the servers. Each is the only child of a shell. */
     static List<ProcessHandle> processes() {
         ProcessHandle self = ProcessHandle.current();
-        return Stream.concat(Stream.of(self), self.children().flatMap(ProcessHandle::children))
-                .toList();
+        return Stream.concat(Stream.of(self), serversOf(self)).toList();
+    }
+
+    private static Stream<ProcessHandle> serversOf(ProcessHandle parent) {
+        return parent.children()
+                .flatMap(ProcessHandle::children)
+                .flatMap(server -> Stream.concat(Stream.of(server), serversOf(server)));
+    }
+
+    /** Begins or ends a wait for other products, whose CPU time is not charged to operations. */
+    void setIdle(boolean isIdle) {
+        int sign = isIdle ? -1 : 1;
+        meters.forEach((process, meter) -> idleMicros.merge(process, sign * meter.cpuMicros(), Double::sum));
+        idleNanos += sign * System.nanoTime();
     }
 
     /** Numbers the servers by CPU time, so the first is normally the leader. */
     void report(long operations) throws IOException {
         Map<ProcessHandle, Double> micros = new HashMap<>();
-        meters.forEach((process, meter) -> micros.put(process, meter.cpuMicros()));
+        meters.forEach(
+                (process, meter) -> micros.put(process, meter.cpuMicros() - idleMicros.getOrDefault(process, 0.0)));
+        if (idleNanos > 0) {
+            double idle = idleMicros.values().stream().mapToDouble(each -> each).sum();
+            Findings.current().put(IDLE, 100 * idle / (idleNanos / 1e3), "%");
+        }
         double total = micros.values().stream().mapToDouble(each -> each).sum();
         List<ProcessHandle> order = new ArrayList<>(meters.keySet());
         order.subList(1, order.size()).sort(Comparator.comparing(server -> -micros.get(server)));

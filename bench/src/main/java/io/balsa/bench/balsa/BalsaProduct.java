@@ -35,7 +35,7 @@ public record BalsaProduct(String name, String configuration, Predicate<Setting>
                 group("encrypted", "encryption at rest", true, member -> member.encryption(keys)),
                 new BalsaProduct(
                         "bare",
-                        "No Raft: three members only send and sync each batch.",
+                        "No Raft: three members only send and sync each batch. The followers have their own JVMs.",
                         setting -> setting.equals(new Setting(3, Durability.FSYNC, Network.TCP, setting.directory())),
                         setting -> new BareGroup(setting.directory())));
     }

@@ -11,11 +11,11 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file of a member of a {@link BareGroup}. Its blocks exist before they are used, and it is written in a circle. Not thread-safe. */
+/** The file of a {@link BareNode}. Its blocks exist before they are used, and it is written in a circle. Not thread-safe. */
 final class BareLog implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(BareLog.class);
     private static final int BLOCK_BYTES = 4096;
-    private static final int BUFFER_BYTES = 1 << 20;
+    static final int BUFFER_BYTES = 1 << 20;
     private static final int FILE_BYTES = 32 << 20;
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + BLOCK_BYTES)
@@ -45,15 +45,8 @@ final class BareLog implements Closeable {
         }
     }
 
-    /** Takes the next bytes, up to 1 MiB. */
-    ByteBuffer emptyBuffer() {
-        return buffer.clear();
-    }
-
-    /** Writes and syncs the bytes that were put into the buffer, and returns their number. */
-    int syncBuffer() throws IOException {
-        int bytes = buffer.position();
-        buffer.position(0).limit((bytes + BLOCK_BYTES - 1) & -BLOCK_BYTES);
+    void sync(byte[] bytes, int length) throws IOException {
+        buffer.clear().put(0, bytes, 0, length).limit((length + BLOCK_BYTES - 1) & -BLOCK_BYTES);
         if (position + buffer.limit() > FILE_BYTES) {
             position = 0;
         }
@@ -61,7 +54,6 @@ final class BareLog implements Closeable {
             position += channel.write(buffer, position);
         }
         channel.force(false);
-        return bytes;
     }
 
     @Override

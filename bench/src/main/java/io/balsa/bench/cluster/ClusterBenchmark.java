@@ -72,7 +72,7 @@ public class ClusterBenchmark extends LoadBenchmark {
 
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        servers = closeLater(backend.serve(directory));
+        servers = serve(backend, directory);
         client = closeLater(ValueWriter.connect(backend, servers));
         for (int i = 0; variant == Variant.BLOCKING && i < outstanding; i++) {
             blocking.add(new Blocking(

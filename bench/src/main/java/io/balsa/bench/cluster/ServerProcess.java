@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A server that runs as a process of its own and never outlives this JVM, even if that is killed. A shell waits for the end of its
@@ -37,6 +38,13 @@ public final class ServerProcess implements AutoCloseable {
                         .redirectOutput(log.toFile())
                         .start(),
                 log);
+    }
+
+    /** The command for a JVM with the class path of this one. */
+    public static List<String> java(String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return Stream.concat(Stream.of(java, "-cp", System.getProperty("java.class.path")), Stream.of(arguments))
+                .toList();
     }
 
     /** The processes below the shell. */

@@ -57,7 +57,7 @@ public final class BenchCommand implements Callable<Integer> {
         @Option(
                 names = "--preset",
                 paramLabel = "NAME",
-                description = "comparison (the default), peers, latency, groups or components.")
+                description = "comparison (the default), one-caller, peers, latency, groups or components.")
         private String preset;
 
         @Option(names = "--quick", description = "Raft beside the strongest peers, in short trials.")
@@ -105,7 +105,7 @@ public final class BenchCommand implements Callable<Integer> {
             preset = "full";
             own.defaults(1, WARM_UP_SECONDS, 15);
         } else {
-            own.defaults(1, WARM_UP_SECONDS, MEASURED_SECONDS);
+            own.defaults(1, WARM_UP_SECONDS, preset.equals("comparison") ? 5 : MEASURED_SECONDS);
         }
         boolean searchesAll = own.only != null && choice.preset == null && preset.equals("comparison");
         List<Trial> trials = searchesAll
@@ -186,7 +186,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
         options.only = Objects.requireNonNullElse(
                 options.only, "^put: .*, (1|16|256) in|(^lock|embedded|fsync|follower|^256 busy).*, 256 in");
-        options.defaults(2, 20, 4);
+        options.defaults(1, 60, MEASURED_SECONDS);
         return run(
                 "compare",
                 options.presets().trials("as-users", "compare", "variants", "comparison").stream()

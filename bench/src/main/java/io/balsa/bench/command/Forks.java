@@ -2,12 +2,14 @@ package io.balsa.bench.command;
 
 import io.balsa.bench.LatencyProfiler;
 import io.balsa.bench.ServerProfilers;
+import io.balsa.bench.Turns;
 import io.balsa.bench.WarmUp;
 import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.bench.growth.SmallHeapBenchmark;
 import io.balsa.bench.report.Report;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,28 +23,25 @@ import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
+import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
+import org.openjdk.jmh.util.Utils;
 
-/** Runs a trial as one fork of JMH. The user's JMH options override the preset. */
+/** Runs a trial as one fork of JMH, or prepares it to take turns. The user's JMH options override the preset. */
 final class Forks {
     private static final String CLASS_PATH = "java.class.path";
     private static final int ITERATIONS = 4;
 
     private final RunOptions options;
-    private final Optional<Path> slowJava;
+    private final String java;
 
     Forks(RunOptions options) throws IOException {
         this.options = options;
-        this.slowJava = options.syncDelay > 0
-                ? Optional.of(delayingSyncs(
-                        options.jmh()
-                                .getJvm()
-                                .orElse(Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString()),
-                        options.syncDelay,
-                        options.directory))
-                : Optional.empty();
+        String plain = options.jmh().getJvm().orElse(Utils.getCurrentJvm());
+        this.java = options.syncDelay > 0
+                ? delayingSyncs(plain, options.syncDelay, options.directory).toString()
+                : plain;
     }
 
     /** Compiles a wrapper that runs the program with slower syncs. */
@@ -71,52 +70,86 @@ final class Forks {
         return wrapper;
     }
 
-    static int iterations(RunOptions options) {
-        return options.jmh().getMeasurementIterations().orElse(ITERATIONS);
+    /** Turns last half a second, and come in pairs of opposite order. */
+    static int iterations(RunOptions options, boolean inTurns) {
+        return options.jmh()
+                .getMeasurementIterations()
+                .orElse(
+                        inTurns && !options.jmh().getMeasurementTime().hasValue()
+                                ? Math.max(ITERATIONS, 2 * options.measure.intValue())
+                                : ITERATIONS);
     }
 
-    static TimeValue iterationTime(RunOptions options) {
-        return options.jmh().getMeasurementTime().orElse(seconds(options.measure / iterations(options)));
+    static TimeValue iterationTime(RunOptions options, boolean inTurns) {
+        return options.jmh().getMeasurementTime().orElse(seconds(options.measure / iterations(options, inTurns)));
     }
 
     /** @param files the common beginning of the names of its log, its JSON and the directory of its profiles */
     RunResult run(Trial trial, Path files) throws RunnerException {
-        CommandLineOptions jmh = options.jmh(files);
-        Optional<Path> jar = Optional.ofNullable(trial.column().equals(Trial.BEFORE) ? options.before : options.after)
-                .map(Path::toAbsolutePath);
-        ChainedOptionsBuilder fork = new OptionsBuilder()
-                .parent(jmh)
-                .include(Pattern.quote(trial.benchmark().getUsername()) + "$")
-                .forks(1)
-                .jvmArgsAppend(flags(trial, jmh, jar))
-                .shouldFailOnError(true)
-                .output(files + ".log")
-                .result(files + ".json")
-                .resultFormat(ResultFormatType.JSON);
-        if (!options.jmhArguments.contains(LatencyProfiler.class.getName())) {
-            fork.addProfiler(LatencyProfiler.class);
-        }
-        trial.parameters().forEach(fork::param);
-        slowJava.ifPresent(java -> fork.jvm(java.toString()));
-        setIterations(trial, jmh, fork);
         // JMH has no option for the class path of a fork: it passes on this property.
-        String classes = System.getProperty(CLASS_PATH);
-        jar.ifPresent(first -> System.setProperty(CLASS_PATH, first + File.pathSeparator + classes));
+        String classes = System.setProperty(CLASS_PATH, classPath(trial));
         try {
-            return new Runner(fork.build()).runSingle();
+            return new Runner(jmhOptions(trial, files, false)).runSingle();
         } finally {
             System.setProperty(CLASS_PATH, classes);
         }
     }
 
+    /** With the flags that JMH would give a fork. */
+    ProductJvm jvm(Trial trial, Path files) {
+        CommandLineOptions jmh = options.jmh();
+        List<String> command = new ArrayList<>(List.of(java, "-Djmh.ignoreLock=true", "-cp", classPath(trial)));
+        command.addAll(jmh.getJvmArgsPrepend().orElse(trial.jvmFlags()));
+        command.addAll(
+                jmh.getJvmArgs().orElse(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+        command.addAll(List.of(flags(trial, jmh, jar(trial))));
+        return new ProductJvm(command, Path.of(files + ".out"));
+    }
+
+    private Optional<Path> jar(Trial trial) {
+        return Optional.ofNullable(trial.column().equals(Trial.BEFORE) ? options.before : options.after)
+                .map(Path::toAbsolutePath);
+    }
+
+    private String classPath(Trial trial) {
+        return jar(trial).map(first -> first + File.pathSeparator).orElse("") + System.getProperty(CLASS_PATH);
+    }
+
+    Options jmhOptions(Trial trial, Path files, boolean inTurns) {
+        CommandLineOptions jmh = options.jmh(files);
+        ChainedOptionsBuilder fork = new OptionsBuilder()
+                .parent(jmh)
+                .include(Pattern.quote(trial.benchmark().getUsername()) + "$")
+                .forks(inTurns ? 0 : 1)
+                .jvm(java)
+                .jvmArgsAppend(flags(trial, jmh, jar(trial)))
+                .shouldFailOnError(true)
+                .output(files + ".log")
+                .result(files + ".json")
+                .resultFormat(ResultFormatType.JSON);
+        trial.parameters().forEach(fork::param);
+        setIterations(trial, jmh, fork, inTurns);
+        if (inTurns) {
+            // The further iteration follows the long wait for the other products' warm-ups, which JMH's timeout
+            // includes.
+            fork.addProfiler(Turns.class)
+                    .warmupIterations(1 + jmh.getWarmupIterations().orElse(1))
+                    .timeout(jmh.getTimeout().orElse(TimeValue.hours(2)));
+        }
+        if (!options.jmhArguments.contains(LatencyProfiler.class.getName())) {
+            fork.addProfiler(LatencyProfiler.class);
+        }
+        return fork.build();
+    }
+
     /** Single shots and the minute in a small heap keep their own. */
-    private void setIterations(Trial trial, CommandLineOptions jmh, ChainedOptionsBuilder fork) {
+    private void setIterations(Trial trial, CommandLineOptions jmh, ChainedOptionsBuilder fork, boolean inTurns) {
         String benchmark = trial.benchmark().getUsername();
         if (benchmark.endsWith(".restart")) {
             fork.warmupIterations(jmh.getWarmupIterations().orElse(options.restarts))
                     .measurementIterations(jmh.getMeasurementIterations().orElse(options.restarts));
         } else if (!trial.isSingleShot() && !benchmark.contains(SmallHeapBenchmark.class.getName())) {
-            fork.measurementIterations(iterations(options)).measurementTime(iterationTime(options));
+            fork.measurementIterations(iterations(options, inTurns)).measurementTime(iterationTime(options, inTurns));
             if (options.settle != null) {
                 fork.warmupIterations(jmh.getWarmupIterations().orElse(1))
                         .warmupTime(jmh.getWarmupTime().orElse(seconds(options.settle)));

@@ -1,6 +1,7 @@
 package io.balsa.bench.command;
 
 import io.balsa.bench.ScratchDirectory;
+import io.balsa.bench.Turns;
 import io.balsa.bench.lock.Backend;
 import io.balsa.bench.report.Figures;
 import io.balsa.bench.report.Machine;
@@ -15,11 +16,14 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
@@ -31,7 +35,7 @@ import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 
-/** Runs the trials of a preset in rounds. It rewrites all results after each fork, so an interrupted run keeps what it has. */
+/** Runs the trials of a preset in rounds. It rewrites all results after each row, so an interrupted run keeps what it has. */
 final class Harness {
     private final String section;
     private final RunOptions options;
@@ -42,7 +46,26 @@ final class Harness {
     private final List<RunResult> results = new ArrayList<>();
     private final Report report;
 
-    private record Turn(Trial trial, int round) {}
+    /** The running JVMs, by {@link Trial#setup}. */
+    private final Map<Object, ProductJvm> jvms = new HashMap<>();
+
+    private boolean hasFailed;
+
+    /** The trials of a row that take turns, or one that runs alone. */
+    private record Heat(List<Trial> trials, int round) {
+        boolean inTurns() {
+            return trials.size() > 1;
+        }
+
+        /** The setups whose JVMs it takes over. Rounds share none, so that they are independent. */
+        List<List<Object>> inherits(Heat previous) {
+            return trials.stream()
+                    .map(Trial::setup)
+                    .filter(setup -> inTurns() && previous.inTurns() && round == previous.round)
+                    .filter(previous.trials.stream().map(Trial::setup).toList()::contains)
+                    .toList();
+        }
+    }
 
     /** @throws IllegalArgumentException if the options select nothing, or name a file that can't be used */
     Harness(String preset, List<Trial> offered, RunOptions options, PrintWriter out) throws IOException {
@@ -57,7 +80,7 @@ final class Harness {
             }
         }
         for (Path page : options.pages) {
-            report.sectionIn(page);
+            report.check(page);
         }
         if (!options.jmh().getIncludes().isEmpty()) {
             throw new IllegalArgumentException(
@@ -109,14 +132,22 @@ final class Harness {
             Files.readAllLines(factsFile(options.directory, section))
                     .forEach(line -> facts.put(line.split("\t", 2)[0], line.split("\t", 2)[1]));
         }
-        List<Turn> open = turns().stream().filter(turn -> !isMeasured(turn)).toList();
-        out.printf(Locale.ROOT, "%d trials, about %d minutes; each product in turn%n", open.size(), minutes(open));
+        List<Heat> open = heats().stream()
+                .filter(heat -> !heat.trials().stream().allMatch(trial -> isMeasured(trial, heat.round())))
+                .toList();
+        int count = open.stream().mapToInt(heat -> heat.trials().size()).sum();
+        out.printf(Locale.ROOT, "%d trials, about %d minutes; each product in turn%n", count, minutes(open, 0));
         if (options.list) {
             trials.forEach(trial -> out.println(trial.name()));
             return 0;
         }
         out.println("results so far: " + Files.createDirectories(options.directory));
-        boolean succeeded = open.isEmpty() || measure(open, command);
+        trials.forEach(this::cellOf);
+        try {
+            measure(open, command);
+        } finally {
+            closeJvmsExcept(List.of());
+        }
         save();
         for (Path page : options.pages) {
             report.publish(page);
@@ -132,47 +163,68 @@ final class Harness {
         out.println("\n" + report.text(!jmh.getProfilers().isEmpty()));
         out.println("all figures: " + options.directory.resolve("results.json"));
         out.println("report: " + options.directory.resolve("report.html"));
-        return succeeded ? 0 : 1;
+        return hasFailed ? 1 : 0;
     }
 
-    /** Every second round runs backwards, so a machine that gets slower or faster favours no product. */
-    private List<Turn> turns() {
-        List<Trial> order = new ArrayList<>(trials);
-        List<Turn> turns = new ArrayList<>();
+    /** In every second round the products of a row start in reverse order, so that none is favoured. */
+    private List<Heat> heats() {
+        boolean allowsTurns = options.allowsTurns();
+        List<Heat> heats = new ArrayList<>();
         int rounds = trials.stream().mapToInt(options::roundsOf).max().orElseThrow();
         for (int round = 1; round <= rounds; round++) {
-            for (Trial trial : order) {
-                if (round <= options.roundsOf(trial)) {
-                    turns.add(new Turn(trial, round));
-                }
+            Map<String, Heat> byName = new LinkedHashMap<>();
+            for (Trial trial : inOrder(round)) {
+                String name = allowsTurns && trial.canPause() ? trial.row() : trial.name();
+                byName.putIfAbsent(name, new Heat(new ArrayList<>(), round));
+                byName.get(name).trials().add(trial);
             }
+            heats.addAll(byName.values());
+        }
+        return heats;
+    }
+
+    /** Missing products come first, where they do not separate two rows that share JVMs. */
+    private List<Trial> inOrder(int round) {
+        List<String> rows = trials.stream().map(Trial::row).toList();
+        List<Trial> order = new ArrayList<>(trials);
+        order.removeIf(trial -> round > options.roundsOf(trial));
+        if (round % 2 == 0) {
             Collections.reverse(order);
         }
-        return turns;
+        order.sort(Comparator.comparing(trial -> trial.isMissing() ? -1 : rows.indexOf(trial.row())));
+        return order;
     }
 
-    private Figures.Cell cellOf(Turn turn) {
-        return figures.cell(turn.trial().row(), turn.trial().column());
+    private Figures.Cell cellOf(Trial trial) {
+        return figures.cell(trial.row(), trial.column());
     }
 
-    private boolean isMeasured(Turn turn) {
-        return figures.has(turn.trial().row(), turn.trial().column(), turn.round());
+    private boolean isMeasured(Trial trial, int round) {
+        return figures.has(trial.row(), trial.column(), round);
     }
 
-    private Path filesOf(Turn turn) {
-        return options.directory.resolve(turn.trial().name().replaceAll("[^A-Za-z0-9-]+", "-") + "-" + turn.round());
+    private Path filesOf(Trial trial, int round) {
+        return options.directory.resolve(trial.name().replaceAll("[^A-Za-z0-9-]+", "-") + "-" + round);
     }
 
-    /** An estimate: a start and stop take 5.5 s, and the mean warm-up five sixths of its limit. */
-    private long minutes(List<Turn> turns) {
-        double measured =
-                Forks.iterations(options) * Forks.iterationTime(options).convertTo(TimeUnit.MILLISECONDS) / 1e3;
-        double seconds = turns.stream()
-                .map(Turn::trial)
-                .filter(trial -> !trial.isMissing())
-                .mapToDouble(trial -> 5.5 + measured + (trial.isLoad() ? expectedWarmUp(trial) : 6))
-                .sum();
+    /** An estimate: a start and stop take 5.5 s, and the mean warm-up five sixths of its limit, or a third of that in a warm JVM. */
+    private long minutes(List<Heat> heats, int from) {
+        double measured = Forks.iterations(options, false)
+                * Forks.iterationTime(options, false).convertTo(TimeUnit.MILLISECONDS)
+                / 1e3;
+        double seconds = 0;
+        for (int i = from; i < heats.size(); i++) {
+            for (Trial trial : heats.get(i).trials()) {
+                boolean isShort = options.warmUp == null && inherited(heats, i).contains(trial.setup());
+                double warmUp = trial.isLoad() ? expectedWarmUp(trial) / (isShort ? 3 : 1) : 6;
+                seconds += trial.isMissing() ? 0 : 5.5 + measured + warmUp;
+            }
+        }
         return (long) Math.ceil(seconds / 60);
+    }
+
+    private static List<List<Object>> inherited(List<Heat> heats, int index) {
+        return index == 0 ? List.of() : heats.get(index).inherits(heats.get(index - 1));
     }
 
     private double expectedWarmUp(Trial trial) {
@@ -190,14 +242,18 @@ final class Harness {
                 .collect(Collectors.joining(" or "));
     }
 
-    private boolean measure(List<Turn> open, String command) throws IOException {
+    private void measure(List<Heat> open, String command) throws IOException {
+        if (open.isEmpty()) {
+            return;
+        }
+        boolean inTurns = heats().stream().anyMatch(Heat::inTurns);
         Machine machine = new Machine();
         Forks forks = new Forks(options);
         facts.put(
                 "Run",
                 String.format(
                         Locale.ROOT,
-                        "`%s` on %s. Forks per trial: %s. Warm-up under load: %s s%s. Iterations: %d of %s.",
+                        "`%s` on %s. Rounds: %s. Warm-up under load: %s s%s. Iterations: %d of %s, %s.",
                         command,
                         LocalDate.now(ZoneId.systemDefault()),
                         valuesOf(options::roundsOf),
@@ -205,47 +261,66 @@ final class Harness {
                         trials.stream().anyMatch(trial -> trial.isLoad() && trial.warmsUpTwice())
                                 ? ", and up to half as long again at a low or fixed load"
                                 : "",
-                        Forks.iterations(options),
-                        Forks.iterationTime(options)));
-        boolean succeeded = true;
+                        Forks.iterations(options, inTurns),
+                        Forks.iterationTime(options, inTurns),
+                        inTurns ? "in turns with the other products of a row" : "each trial alone"));
         for (int i = 0; i < open.size(); i++) {
-            Turn turn = open.get(i);
-            out.printf(
-                    Locale.ROOT,
-                    "%3d/%d  %3d min left  %s%n",
-                    i + 1,
-                    open.size(),
-                    minutes(open.subList(i, open.size())),
-                    turn.trial().name());
-            succeeded &= measure(turn, forks);
+            Heat heat = open.get(i);
+            String row = heat.trials().get(0).row();
+            out.printf(Locale.ROOT, "%3d/%d  %3d min left  %s%n", i + 1, open.size(), minutes(open, i), row);
+            closeJvmsExcept(inherited(open, i));
+            heat.trials().forEach(trial -> cellOf(trial).clear(heat.round()));
+            // Reversing the order cancels a steady drift.
+            List<Trial> running = new ArrayList<>(heat.trials());
+            running.removeIf(trial -> advance(trial, heat, forks, true));
+            while (!running.isEmpty()) {
+                running.removeIf(trial -> advance(trial, heat, forks, false));
+                Collections.reverse(running);
+            }
             facts.put("Machine", machine.describe(ScratchDirectory.parent()));
-            if (!turn.trial().column().equals(Trial.BEFORE)) {
-                turn.trial().describe(facts);
+            for (Trial trial : heat.trials()) {
+                if (!trial.column().equals(Trial.BEFORE)) {
+                    trial.describe(facts);
+                }
             }
             save();
         }
-        return succeeded;
     }
 
-    private boolean measure(Turn turn, Forks forks) {
-        Figures.Cell cell = cellOf(turn);
-        cell.clear(turn.round());
-        if (turn.trial().isMissing()) {
-            cell.put(Figures.MISSING, turn.round(), 1, "");
-            out.println("        "
-                    + turn.trial().backend().flatMap(Backend::reasonIfMissing).orElseThrow());
+    private void closeJvmsExcept(List<?> setups) {
+        List.copyOf(jvms.keySet()).stream()
+                .filter(setup -> !setups.contains(setup))
+                .forEach(setup -> jvms.remove(setup).close());
+    }
+
+    /** Runs the next turn of a trial, or all of one that runs alone. Returns whether the trial is over. */
+    private boolean advance(Trial trial, Heat heat, Forks forks, boolean isFirst) {
+        Figures.Cell cell = cellOf(trial);
+        Path files = filesOf(trial, heat.round());
+        String label = "        " + trial.column() + ": ";
+        if (trial.isMissing()) {
+            cell.put(Figures.MISSING, heat.round(), 1, "");
+            out.println(
+                    label + trial.backend().flatMap(Backend::reasonIfMissing).orElseThrow());
             return true;
         }
         try {
-            RunResult result = forks.run(turn.trial(), filesOf(turn));
-            results.add(result);
-            cell.add(turn.round(), result);
-            out.println("        " + Tables.progress(cell));
-            return true;
+            Optional<RunResult> result = heat.inTurns()
+                    ? jvms.computeIfAbsent(trial.setup(), none -> forks.jvm(trial, files))
+                            .turn(isFirst ? forks.jmhOptions(trial, files, true) : Turns.YOUR_TURN)
+                    : Optional.of(forks.run(trial, files));
+            if (result.isPresent()) {
+                results.add(result.get());
+                cell.add(heat.round(), result.get());
+                out.println(label + Tables.progress(cell));
+            }
+            return result.isPresent();
         } catch (RunnerException e) {
-            cell.put(Figures.FAILED, turn.round(), 1, "");
-            out.println("        failed: " + causeOf(e) + ", see " + filesOf(turn) + ".log");
-            return false;
+            Optional.ofNullable(jvms.remove(trial.setup())).ifPresent(ProductJvm::close);
+            cell.put(Figures.FAILED, heat.round(), 1, "");
+            out.println(label + "failed: " + causeOf(e) + ", see " + files + ".log");
+            hasFailed = true;
+            return true;
         }
     }
 
@@ -258,10 +333,12 @@ final class Harness {
 
     private void save() throws IOException {
         StringJoiner json = new StringJoiner(",", "[", "]\n");
-        for (Turn turn : turns()) {
-            if (isMeasured(turn)) {
-                String array =
-                        Files.readString(Path.of(filesOf(turn) + ".json")).strip();
+        for (Heat heat : heats()) {
+            for (Trial trial : heat.trials().stream()
+                    .filter(each -> isMeasured(each, heat.round()))
+                    .toList()) {
+                String array = Files.readString(Path.of(filesOf(trial, heat.round()) + ".json"))
+                        .strip();
                 json.add(array.substring(1, array.length() - 1));
             }
         }

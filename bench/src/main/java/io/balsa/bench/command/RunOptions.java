@@ -25,8 +25,11 @@ final class RunOptions {
     @Option(names = "--published", description = "At least three rounds, with longer warm-ups and measurements.")
     boolean published;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Forks per trial. The products take turns.")
+    @Option(names = "--rounds", paramLabel = "N", description = "Repetitions, each with fresh JVMs and servers.")
     Integer rounds;
+
+    @Option(names = "--alone", description = "Each trial has the machine to itself, instead of taking turns.")
+    boolean alone;
 
     @Option(names = "--max-warm-up", paramLabel = "SECONDS", description = "The longest wait for a flat rate.")
     Integer maxWarmUp;
@@ -89,9 +92,9 @@ final class RunOptions {
         }
         rounds = jmh().getForkCount().orElse(rounds);
         minRounds = Objects.requireNonNullElse(rounds, Math.max(published ? 3 : 1, defaultRounds));
-        maxWarmUp = Objects.requireNonNullElse(maxWarmUp, published ? 120 : defaultMaxWarmUp);
+        maxWarmUp = Objects.requireNonNullElse(maxWarmUp, published ? 80 : defaultMaxWarmUp);
         // Forks differ more than the iterations of one, so a longer measurement would hardly narrow the interval.
-        measure = Objects.requireNonNullElse(measure, Math.max(published ? 12 : 0, defaultMeasure));
+        measure = Objects.requireNonNullElse(measure, Math.max(published ? 8 : 0, defaultMeasure));
         if (minRounds < 1
                 || measure <= 0
                 || Objects.requireNonNullElse(warmUp, maxWarmUp) < 0
@@ -100,6 +103,13 @@ final class RunOptions {
             throw new IllegalArgumentException(
                     "--rounds, -f and --measure must be positive, and no time may be negative");
         }
+    }
+
+    /** Most profilers need a fork of JMH's own, and would also record the waits. */
+    boolean allowsTurns() {
+        return !alone
+                && jmh().getProfilers().stream()
+                        .allMatch(each -> each.getKlass().matches("gc|.*LatencyProfiler"));
     }
 
     int roundsOf(Trial trial) {

@@ -7,9 +7,12 @@ import io.balsa.bench.replication.ReplicationProduct;
 import io.balsa.bench.report.Figures;
 import io.balsa.bench.report.Tables;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.runner.BenchmarkListEntry;
@@ -53,6 +56,30 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
         return parameters.containsKey("rate");
     }
 
+    /**
+     * Whether its load may be interrupted. A fixed rate would lose its backlog, RocksDB would compact during other turns, and Aeron polls
+     * while idle. The others measure what follows an event, or leave their registrations behind.
+     */
+    boolean canPause() {
+        return isLoad()
+                && parameters.get("rate").equals("0")
+                && !isMissing()
+                && !(benchmark.getUsername() + parameters)
+                        .matches(".*(StoreBenchmark|aeron|NEW_LEADER|SmallHeap|ConsulAgent).*");
+    }
+
+    /** Trials with equal setups differ only in what their clients do, so one may inherit the JVM and servers of another. */
+    List<Object> setup() {
+        Map<String, String> servers = new TreeMap<>(parameters);
+        servers.keySet()
+                .removeAll(Set.of("outstanding", "next", "renewing", "request", "instances", "clients", "watchers"));
+        return List.of(column.equals(BEFORE), servers, jvmFlags());
+    }
+
+    List<String> jvmFlags() {
+        return List.copyOf(benchmark.getJvmArgsPrepend().orElse(List.of()));
+    }
+
     /** A low or fixed load has a second warm-up, up to half as long as the first. */
     boolean warmsUpTwice() {
         String outstanding = parameters.get("outstanding");
@@ -67,7 +94,15 @@ record Trial(String template, String column, BenchmarkListEntry benchmark, Map<S
     /** Three nodes need longer to compile their code than one client does. */
     double warmUpFactor() {
         return backend()
-                .map(Map.of(Backend.NATIVE, 3.0, Backend.EMBEDDED, 2.0, Backend.SECURED, 1.5)::get)
+                .map(Map.of(
+                        Backend.NATIVE,
+                        3.0,
+                        Backend.EMBEDDED,
+                        2.0,
+                        Backend.EMBEDDED_FOLLOWER,
+                        2.0,
+                        Backend.SECURED,
+                        1.5)::get)
                 .orElse(1.0);
     }
 

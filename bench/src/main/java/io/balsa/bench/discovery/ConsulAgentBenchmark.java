@@ -31,7 +31,7 @@ public class ConsulAgentBenchmark extends LoadBenchmark {
 
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        route = URI.create(closeLater(backend.serve(directory)).address() + "/v1/agent/service/register");
+        route = URI.create(serve(backend, directory).address() + "/v1/agent/service/register");
         return new Window(outstanding);
     }
 

@@ -43,7 +43,7 @@ public class DiscoverBenchmark extends RegistryBenchmark {
     /** Starts the servers, and registers the instances. */
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        client = connect(closeLater(backend.serve(directory)));
+        client = connect(serve(backend, directory));
         consistency = consistency();
         for (int i = 0; i < instances; i++) {
             client.register(instance(SERVICE, i));

@@ -31,7 +31,7 @@ public abstract class RegistryBenchmark extends LoadBenchmark {
     final ServiceDiscovery connect(LockService servers) throws IOException {
         return closeLater(
                 switch (backend) {
-                    case NATIVE, EMBEDDED, SECURED -> NativeDiscovery.on(servers.session());
+                    case NATIVE, EMBEDDED, EMBEDDED_FOLLOWER, SECURED -> NativeDiscovery.on(servers.session());
                     case REDIS, THREE_REDIS ->
                         RedisDiscovery.connect(
                                 RedisURI.create(servers.address()),

@@ -35,7 +35,7 @@ public class WatchersBenchmark extends RegistryBenchmark {
     /** Starts the servers and all watches. */
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        LockService servers = closeLater(backend.serve(directory));
+        LockService servers = serve(backend, directory);
         registering = connect(servers);
         instance = instance(SERVICE, 0);
         registering.register(instance);

@@ -7,7 +7,9 @@ import io.balsa.bench.lock.Backend;
 import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 
@@ -31,8 +33,8 @@ public class KeyWatchersBenchmark extends LoadBenchmark {
     /** Starts the servers and all watches. */
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        LockService servers = closeLater(backend.serve(directory));
-        values = closeLater(ToldValues.connect(backend, servers.address(), clients));
+        LockService servers = serve(backend, directory);
+        values = closeLater(ToldValues.connect(backend, servers, clients));
         for (int i = 0; i < watchers; i++) {
             values.watch(value -> {
                 if (value.equals(String.valueOf(number))) {
@@ -59,9 +61,12 @@ public class KeyWatchersBenchmark extends LoadBenchmark {
     protected void submit(ReplicationGroup.Completion completion) {
         int next = number + 1;
         number = next;
-        values.write(String.valueOf(next));
+        CompletableFuture<?> written = values.write(String.valueOf(next));
         try {
-            told.acquire(watchers);
+            while (!told.tryAcquire(watchers, 1, TimeUnit.SECONDS)) {
+                // Throws if the write has failed.
+                written.join();
+            }
             completion.done(null);
         } catch (InterruptedException e) {
             completion.done(e);

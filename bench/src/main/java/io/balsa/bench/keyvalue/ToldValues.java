@@ -1,15 +1,18 @@
 package io.balsa.bench.keyvalue;
 
 import io.balsa.bench.lock.Backend;
+import io.balsa.bench.lock.LockService;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.StateClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One value that changes, and its watchers. */
@@ -17,8 +20,8 @@ interface ToldValues extends AutoCloseable {
     /** Adds a watcher, which is told each later value, perhaps not those in between. Returns when it is told from now on. */
     void watch(Consumer<String> watcher);
 
-    /** Writes the next value, and returns when it is stored. */
-    void write(String value);
+    /** Writes the next value. A watcher may know it before the writer has its response. */
+    CompletableFuture<?> write(String value);
 
     @Override
     void close();
@@ -29,10 +32,10 @@ interface ToldValues extends AutoCloseable {
      * @param clients share the watchers of Balsa evenly. At Redis, each subscriber has a connection of its own
      * @throws IllegalArgumentException if this backend is not measured
      */
-    static ToldValues connect(Backend backend, String address, int clients) {
+    static ToldValues connect(Backend backend, LockService servers, int clients) {
         return switch (backend) {
-            case NATIVE -> new Balsa(address, clients);
-            case REDIS -> new Redis(address);
+            case NATIVE, EMBEDDED, EMBEDDED_FOLLOWER -> new Balsa(servers, clients);
+            case REDIS -> new Redis(servers.address());
             default -> throw new IllegalArgumentException("values are watched at NATIVE and REDIS, not at " + backend);
         };
     }
@@ -42,15 +45,17 @@ interface ToldValues extends AutoCloseable {
         private static final String KEY = "watched";
 
         private final List<StateClient> clients = new ArrayList<>();
+        private final StateClient writer;
         private int watchers;
 
-        Balsa(String address, int count) {
+        Balsa(LockService servers, int count) {
             SessionOptions options = SessionOptions.builder()
                     .requestTimeout(Duration.ofMinutes(2))
                     .build();
             for (int i = 0; i < count; i++) {
-                clients.add(StateClient.connect(address, options));
+                clients.add(servers.client(options, false));
             }
+            writer = servers.client(options, true);
         }
 
         @Override
@@ -60,12 +65,13 @@ interface ToldValues extends AutoCloseable {
         }
 
         @Override
-        public void write(String value) {
-            clients.get(0).keyValues().put(KEY, value);
+        public CompletableFuture<?> write(String value) {
+            return writer.keyValues().putAsync(KEY, value.getBytes(StandardCharsets.UTF_8));
         }
 
         @Override
         public void close() {
+            writer.close();
             clients.forEach(StateClient::close);
         }
     }
@@ -95,9 +101,9 @@ interface ToldValues extends AutoCloseable {
         }
 
         @Override
-        public void write(String value) {
+        public CompletableFuture<?> write(String value) {
             commands.set(NAME, value);
-            commands.publish(NAME, value);
+            return CompletableFuture.completedFuture(commands.publish(NAME, value));
         }
 
         @Override

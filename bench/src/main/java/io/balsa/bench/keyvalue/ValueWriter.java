@@ -54,7 +54,7 @@ public interface ValueWriter extends AutoCloseable {
      */
     static ValueWriter connect(Backend backend, LockService servers) throws IOException {
         return switch (backend) {
-            case NATIVE, EMBEDDED, SECURED -> new Balsa(servers.session());
+            case NATIVE, EMBEDDED, EMBEDDED_FOLLOWER, SECURED -> new Balsa(servers.session());
             case REDIS, THREE_REDIS -> Redis.connect(servers.address());
             case ETCD -> EtcdWriter.connect(servers.address());
             default ->

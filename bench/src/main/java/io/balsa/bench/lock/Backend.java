@@ -2,6 +2,7 @@ package io.balsa.bench.lock;
 
 import io.balsa.bench.balsa.BalsaProduct;
 import io.balsa.bench.cluster.ServerCluster;
+import io.balsa.raft.core.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import org.apache.zookeeper.Version;
 public enum Backend {
     NATIVE("", "Three servers with default settings."),
     EMBEDDED("", "Three nodes in the application's JVM, with the session on the leader."),
+    EMBEDDED_FOLLOWER("", "Three nodes in the application's JVM, with the session on a follower."),
     SECURED("", "Three servers with mTLS and users."),
     REDIS(RedisLockService.PROGRAM, "One server with appendfsync always, through Lettuce."),
     THREE_REDIS(
@@ -38,7 +40,8 @@ public enum Backend {
     public LockService serve(Path directory) throws IOException, InterruptedException {
         return switch (this) {
             case NATIVE -> NativeLockService.of(ServerCluster.start(directory));
-            case EMBEDDED -> NativeLockService.embedded(directory);
+            case EMBEDDED -> NativeLockService.embedded(directory, Role.LEADER);
+            case EMBEDDED_FOLLOWER -> NativeLockService.embedded(directory, Role.FOLLOWER);
             case SECURED -> NativeLockService.of(ServerCluster.startSecured(directory));
             case REDIS -> RedisLockService.start(directory, 0);
             case THREE_REDIS -> RedisLockService.start(directory, 2);

@@ -9,13 +9,13 @@ import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
@@ -41,7 +41,7 @@ public class ContendedLockBenchmark extends LoadBenchmark {
 
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
-        LockService servers = closeLater(backend.serve(directory));
+        LockService servers = serve(backend, directory);
         for (int i = 0; i < clients; i++) {
             contenders.add(new Contender(closeLater(servers.open(1, LockOptions.defaults()))));
         }
@@ -49,23 +49,18 @@ public class ContendedLockBenchmark extends LoadBenchmark {
         return new Window(clients);
     }
 
-    /** Begins to count. */
-    @Setup(Level.Iteration)
-    public void beginCounting() {
+    @Override
+    protected void warmedUp() {
         contenders.forEach(Contender::reset);
     }
 
-    /** Reports the shares. Clients that still wait go on. */
-    @TearDown(Level.Iteration)
-    public void tellFairness() {
-        List<Long> acquisitions =
-                contenders.stream().map(Contender::acquisitions).toList();
-        if (acquisitions.stream().allMatch(count -> count == 0)) {
-            return;
-        }
-        Fairness fairness = Fairness.of(acquisitions);
-        Findings.current().put("leastShare", fairness.leastShare() * PERCENT, "%");
-        Findings.current().put("mostShare", fairness.mostShare() * PERCENT, "%");
+    /** Reports the shares of all iterations together, since one turn has too few grants. */
+    @TearDown(Level.Trial)
+    public void reportFairness() {
+        LongSummaryStatistics grants =
+                contenders.stream().mapToLong(Contender::acquisitions).summaryStatistics();
+        Findings.current().put("leastShare", PERCENT * grants.getMin() / grants.getSum(), "%");
+        Findings.current().put("mostShare", PERCENT * grants.getMax() / grants.getSum(), "%");
         Findings.current().put("longestWait", longestWaitNanos() / NANOS_PER_MILLI, "ms");
     }
 

@@ -28,6 +28,7 @@ public class LockBenchmark extends LoadBenchmark {
     @Param({"1", "16", "256"})
     public int outstanding;
 
+    /** A {@code THREAD} with one operation in flight makes blocking calls. */
     @Param("CONTINUATION")
     public ClosedLoop.Client next;
 
@@ -45,7 +46,7 @@ public class LockBenchmark extends LoadBenchmark {
         for (int i = 0; i < Math.max(NAMES, outstanding); i++) {
             idle.add("lock-" + i);
         }
-        client = closeLater(closeLater(backend.serve(directory))
+        client = closeLater(serve(backend, directory)
                 .open(WARM_UP_OUTSTANDING, renewing ? LockOptions.renewing() : LockOptions.defaults()));
         return ClosedLoop.of(next, outstanding);
     }
@@ -58,6 +59,12 @@ public class LockBenchmark extends LoadBenchmark {
     @Override
     protected void submit(ReplicationGroup.Completion completion) {
         String key = idle.remove();
+        if (next == ClosedLoop.Client.THREAD && outstanding == 1 && !isLoadRaised) {
+            idle.add(key);
+            completion.done(
+                    client.acquire(key, TTL, renewing ? TTL : Duration.ZERO).release() ? null : lost(key));
+            return;
+        }
         CompletableFuture<?> unused = (renewing ? client.acquireAsync(key, TTL, TTL) : client.acquireAsync(key, TTL))
                 .thenCompose(LockLease::releaseAsync)
                 .whenComplete((released, failure) -> {

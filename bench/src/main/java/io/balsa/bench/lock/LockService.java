@@ -3,10 +3,13 @@ package io.balsa.bench.lock;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.statemachine.session.Session;
+import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.StateClient;
+import java.io.Closeable;
 import java.io.IOException;
 
 /** Servers that keep locks, each a process of its own on this machine, reached over TCP. Not thread-safe. */
-public interface LockService extends AutoCloseable {
+public interface LockService extends Closeable {
 
     /** Where clients of the service connect to, as its own client libraries take it. */
     String address();
@@ -23,7 +26,11 @@ public interface LockService extends AutoCloseable {
         throw new UnsupportedOperationException("only Balsa has sessions");
     }
 
-    /** Ends the servers. */
-    @Override
-    void close() throws IOException;
+    /** Closes the sessions, and leaves the servers running. */
+    default void closeSessions() {}
+
+    /** Opens a client of Balsa's nodes, which the caller closes. One that writes is on the leader of embedded nodes. */
+    default StateClient client(SessionOptions options, boolean writes) {
+        return StateClient.connect(address(), options);
+    }
 }

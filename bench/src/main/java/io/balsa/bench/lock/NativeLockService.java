@@ -8,59 +8,67 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Role;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
-import java.io.Closeable;
+import io.balsa.statemachine.session.SessionOptions;
+import io.balsa.statemachine.session.StateClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 
 /** Three nodes of Balsa: servers with the jar that users run, or embedded in this JVM. */
 final class NativeLockService implements LockService {
-    private final Deque<Closeable> parts = new ArrayDeque<>();
+    private final List<Session> sessions = new ArrayList<>();
+    private final List<CoordinationNode> nodes = new ArrayList<>();
     private ServerCluster servers;
-    private CoordinationNode embeddedLeader;
+    private Role caller;
 
     private NativeLockService() {}
 
     static NativeLockService of(ServerCluster servers) {
         NativeLockService service = new NativeLockService();
         service.servers = servers;
-        service.parts.push(servers::close);
         return service;
     }
 
-    static NativeLockService embedded(Path directory) throws IOException {
+    static NativeLockService embedded(Path directory, Role caller) throws IOException {
         NativeLockService service = new NativeLockService();
         List<Integer> ports = LocalPorts.free(3);
-        List<CoordinationNode> nodes = new ArrayList<>();
+        service.caller = caller;
         for (int i = 0; i < ports.size(); i++) {
             CoordinationNode.Builder node = CoordinationNode.builder("n" + i).dataDirectory(directory.resolve("n" + i));
             for (int member = 0; member < ports.size(); member++) {
                 node.member("n" + member, "127.0.0.1:" + ports.get(member));
             }
-            nodes.add(node.start());
-            service.parts.push(nodes.get(i)::close);
+            service.nodes.add(node.start());
         }
-        nodes.forEach(node -> node.awaitReady(Duration.ofMinutes(2)));
-        service.embeddedLeader = nodes.stream()
-                .filter(node -> node.status().role() == Role.LEADER)
+        service.nodes.forEach(node -> node.awaitReady(Duration.ofMinutes(2)));
+        return service;
+    }
+
+    private CoordinationNode node(Role role) {
+        return nodes.stream()
+                .filter(node -> node.status().role() == role)
                 .findFirst()
                 .orElseThrow();
-        return service;
+    }
+
+    @Override
+    public StateClient client(SessionOptions options, boolean writes) {
+        return servers == null
+                ? node(writes ? Role.LEADER : caller).withoutSession(options)
+                : StateClient.connect(address(), options);
     }
 
     @Override
     public String address() {
-        return servers == null ? embeddedLeader.clientAddress() : servers.addresses();
+        return servers == null ? node(caller).clientAddress() : servers.addresses();
     }
 
     @Override
     public Session session() throws IOException {
-        Session session = servers == null ? embeddedLeader.openSession() : servers.connect();
-        parts.push(session::close);
+        Session session = servers == null ? node(caller).openSession() : servers.connect();
+        sessions.add(session);
         return session;
     }
 
@@ -70,13 +78,16 @@ final class NativeLockService implements LockService {
     }
 
     @Override
+    public void closeSessions() {
+        sessions.forEach(Session::close);
+        sessions.clear();
+    }
+
+    @Override
     public void close() throws IOException {
-        if (!parts.isEmpty()) {
-            try {
-                parts.pop().close();
-            } finally {
-                close();
-            }
+        nodes.forEach(CoordinationNode::close);
+        if (servers != null) {
+            servers.close();
         }
     }
 }

@@ -31,7 +31,7 @@ public class RenewalBenchmark extends LoadBenchmark {
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
         int locks = Math.max(outstanding, WARM_UP_OUTSTANDING);
-        acquire(closeLater(closeLater(backend.serve(directory)).open(locks, LockOptions.defaults())), locks);
+        acquire(closeLater(serve(backend, directory).open(locks, LockOptions.defaults())), locks);
         return new Window(outstanding);
     }
 

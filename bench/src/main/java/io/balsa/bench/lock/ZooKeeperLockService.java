@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.cluster.ServerProcess;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
 import io.balsa.lock.zookeeper.ZooKeeperLock;
@@ -52,14 +53,11 @@ final class ZooKeeperLockService implements LockService {
             configurationOf(index, data).store(out, null);
         }
         processes.start(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ServerProcess.java(
                         "-Dzookeeper.forceSync=yes",
                         "-Dzookeeper.admin.enableServer=false",
                         "-Dzookeeper.jmx.log4j.disable=true",
                         "-Dlogback.configurationFile=" + logging,
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         QuorumPeerMain.class.getName(),
                         configuration.toString()),
                 data.resolve("zookeeper.log"));

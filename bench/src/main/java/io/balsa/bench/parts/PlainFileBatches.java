@@ -23,15 +23,10 @@ public final class PlainFileBatches implements BatchWriter {
 
     /** Creates the file, for batches as large as this many entries of the log. */
     public static PlainFileBatches open(Path file, int entries, int payloadBytes) throws IOException {
-        return open(file, entries * (payloadBytes + ENTRY_OVERHEAD_BYTES));
-    }
-
-    /** Creates the file, and allocates its blocks. */
-    public static PlainFileBatches open(Path file, int batchBytes) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         channel.write(ByteBuffer.allocateDirect(FILE_BYTES), 0);
         channel.force(true);
-        return new PlainFileBatches(channel, batchBytes);
+        return new PlainFileBatches(channel, entries * (payloadBytes + ENTRY_OVERHEAD_BYTES));
     }
 
     @Override

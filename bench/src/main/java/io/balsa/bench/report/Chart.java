@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /** Draws results as SVG: a panel per row with its own scale, a bar per product, and a line for its error. */
 final class Chart {
     static final String LEGEND =
-            "Each panel has its own scale. Lines are 95 % confidence intervals. † Incomplete warm-up. ‡ The client may be the limit.";
+            "Each panel has its own scale. Lines are 95 % confidence intervals. † Incomplete warm-up. ‡ The client may be the limit. § Busy while idle.";
 
     private static final int PANEL = 420;
     private static final int LEFT = 150;

@@ -32,10 +32,13 @@ record Estimate(double value, double error) {
     }
 
     /**
-     * The ratio of the means of two figures, by round. Both are measured in turn, so they share much of the machine's drift, and only
-     * what they do not share is an error of the ratio. This is the ratio estimator of sampling theory.
+     * The ratio of the means of two figures, by round or turn. Both are measured in turn, so they share much of the machine's drift, and only
+     * what they do not share is an error of the ratio. This is the ratio estimator of sampling theory. None if a figure lacks its partner.
      */
     static Estimate pairedRatio(Map<Integer, Double> dividends, Map<Integer, Double> divisors) {
+        if (!dividends.keySet().equals(divisors.keySet())) {
+            return NONE;
+        }
         double divisor = of(divisors.values()).value;
         double ratio = of(dividends.values()).value / divisor;
         List<Double> residuals = dividends.keySet().stream()

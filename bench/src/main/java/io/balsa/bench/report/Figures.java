@@ -1,6 +1,7 @@
 package io.balsa.bench.report;
 
 import io.balsa.bench.FloorBenchmark;
+import io.balsa.bench.ProcessCosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,15 @@ public final class Figures {
 
         String unit(String figure) {
             return units.getOrDefault(figure, "").replaceFirst("^us", "µs");
+        }
+
+        /** The scores of two consecutive turns together, which ran in opposite orders. Empty for a trial that ran alone. */
+        Map<Integer, Double> turns() {
+            Map<Integer, Double> sums = new TreeMap<>();
+            for (int i = 0; !rounds(ITERATION + (i + 1)).isEmpty(); i++) {
+                sums.merge(i / 2, mean(ITERATION + (i + 1)), Double::sum);
+            }
+            return rounds(ProcessCosts.IDLE).isEmpty() ? Map.of() : sums;
         }
 
         /** Iterations of one JVM resemble each other more than JVMs do, so they give the error only if there is one fork. */

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -75,25 +77,39 @@ public record Report(String section, Figures figures, Map<String, String> facts)
                 resource(Report.class, "report.html").replace("${body}", body.source()));
     }
 
-    /**
-     * The section of a page that this run replaces.
-     *
-     * @throws IllegalArgumentException if it has none
-     */
-    public String sectionIn(Path page) throws IOException {
+    /** Throws an {@link IllegalArgumentException} if the page has no place for this run. */
+    public void check(Path page) throws IOException {
+        if (sectionIn(page).isEmpty() && sectionIn(detailsOf(page)).isEmpty()) {
+            throw new IllegalArgumentException(
+                    page + " must have the lines <!-- " + section + ": begin --> and <!-- " + section + ": end -->");
+        }
+    }
+
+    /** The manual's page has only the summary. */
+    private static Path detailsOf(Path page) {
+        return page.endsWith("performance.md") ? page.resolveSibling("benchmarks.md") : page;
+    }
+
+    private Optional<String> sectionIn(Path page) throws IOException {
         String text = Files.isRegularFile(page) ? Files.readString(page) : "";
         return Stream.of(section, section.equals(COMPARISON) ? SUMMARY : section.replace("as-users", ANY_RESULTS))
                 .filter(name -> between(name).matcher(text).find())
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(page + " must have the lines <!-- " + section
-                        + ": begin --> and <!-- " + section + ": end -->"));
+                .findFirst();
     }
 
-    /** Replaces that section and its chart. A page describes one version, so it omits an earlier build. */
+    /** Replaces this run's section and its chart. A page describes one version, so it omits an earlier build. */
     public void publish(Path page) throws IOException {
+        for (Path each : List.of(page, detailsOf(page))) {
+            if (sectionIn(each).isPresent()) {
+                publish(each, sectionIn(each).orElseThrow());
+            }
+        }
+    }
+
+    private void publish(Path page, String name) throws IOException {
+        String run = facts.getOrDefault("Run", "") + " " + facts.getOrDefault("Machine", "") + "\n\n";
         Figures shown = figures.without("before");
-        String name = sectionIn(page);
-        String image = (name.equals(SUMMARY) ? "docs/" : "") + "images/"
+        String image = (name.equals(SUMMARY) && detailsOf(page).equals(page) ? "docs/" : "") + "images/"
                 + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
         replace(
                 page.toAbsolutePath().resolveSibling(image),
@@ -103,7 +119,7 @@ public record Report(String section, Figures figures, Map<String, String> facts)
                 Files.readString(page),
                 name,
                 name.equals(SUMMARY)
-                        ? Tables.summary(shown).markdown(false) + Tables.MARKS + "\n\n" + chart
+                        ? Tables.summary(shown).markdown(false) + Tables.MARKS + "\n\n" + run + chart
                         : chart
                                 + Tables.results(shown).markdown(false)
                                 + Tables.findings(shown).markdown(false)

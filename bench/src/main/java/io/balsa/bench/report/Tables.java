@@ -15,32 +15,24 @@ import java.util.stream.Stream;
 /** The tables of a run. */
 public final class Tables {
     static final String MARKS =
-            "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit.";
+            "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit. § While it waited for its turn, it used over 10 % of a core, which may have slowed the others.";
     static final String LEGEND =
-            "For rates, a ratio below 1 means that Balsa is slower. At a fixed arrival rate it compares p50, so below 1 Balsa is quicker. ± is a 95 % confidence interval over the forks; with one fork it covers only the iterations, and understates the error.\n"
+            "For rates, a ratio below 1 means that Balsa is slower. At a fixed arrival rate it compares p50, so below 1 Balsa is quicker. ± is a 95 % confidence interval over the rounds; with one round it covers only the iterations, and not how JVMs differ.\n"
                     + MARKS;
 
-    private static final Map<String, String> TITLES = Map.of(
-            Figures.BALSA,
-            "Balsa",
-            "redis",
-            "Redis",
-            "zookeeper",
-            "ZooKeeper",
-            "consul",
-            "Consul",
-            "consul without adapter",
-            "Consul, no adapter",
-            "balsa-chronicle",
-            "Chronicle Queue log",
-            "sofa-jraft",
-            "SOFAJRaft",
-            "ratis",
-            "Ratis",
-            "aeron-cluster",
-            "Aeron Cluster",
-            "microraft",
-            "MicroRaft");
+    private static final Map<String, String> TITLES = Map.ofEntries(
+            Map.entry(Figures.BALSA, "Balsa"),
+            Map.entry("embedded", "Balsa, embedded"),
+            Map.entry("embedded follower", "Balsa, embedded follower"),
+            Map.entry("redis", "Redis"),
+            Map.entry("zookeeper", "ZooKeeper"),
+            Map.entry("consul", "Consul"),
+            Map.entry("consul without adapter", "Consul, no adapter"),
+            Map.entry("balsa-chronicle", "Chronicle Queue log"),
+            Map.entry("sofa-jraft", "SOFAJRaft"),
+            Map.entry("ratis", "Ratis"),
+            Map.entry("aeron-cluster", "Aeron Cluster"),
+            Map.entry("microraft", "MicroRaft"));
     private static final List<String> SUMMARY_COLUMNS = List.of(Figures.BALSA, "redis", "zookeeper", "consul");
 
     /** Figures that every load has, as opposed to a benchmark's own findings. */
@@ -54,6 +46,7 @@ public final class Tables {
             WarmUp.FLAT,
             WarmUp.START,
             ProcessCosts.CPU,
+            ProcessCosts.IDLE,
             ProcessCosts.CLIENT_SHARE));
 
     private Tables() {}
@@ -80,10 +73,12 @@ public final class Tables {
                 "score",
                 "Balsa ÷ product",
                 "p50, ms",
+                "p50 ÷ floor",
                 "p99, ms",
                 "p99.9, ms",
                 WarmUp.START + ", ops/s",
-                "CPU, µs/op"));
+                "CPU, µs/op",
+                "idle, % of a core"));
         figures.rows.forEach((row, cells) -> {
             String label = row;
             for (Map.Entry<String, Cell> entry : cells.entrySet()) {
@@ -94,10 +89,15 @@ public final class Tables {
                         score(cell) + FixedRate.mark(row, cell),
                         ratio(row, cells, entry.getKey()).text(),
                         millis(FixedRate.latency(row, cell, "p50")),
+                        Estimate.pairedRatio(
+                                        cell.rounds("p50"),
+                                        cells.getOrDefault("floor", new Cell()).rounds("p50"))
+                                .text(),
                         millis(FixedRate.latency(row, cell, "p99")),
                         millis(FixedRate.latency(row, cell, "p99.9")),
                         Estimate.number(cell.mean(WarmUp.START)),
-                        Estimate.number(cell.mean(ProcessCosts.CPU))));
+                        Estimate.number(cell.mean(ProcessCosts.CPU)),
+                        Estimate.number(cell.mean(ProcessCosts.IDLE), 2)));
                 label = "";
             }
         });
@@ -182,17 +182,20 @@ public final class Tables {
         Cell other = cells.get(column);
         Estimate unpaired = FixedRate.compared(row, balsa).dividedBy(FixedRate.compared(row, other));
         String figure = FixedRate.of(row).isPresent() ? "p50" : Figures.SCORE;
-        Map<Integer, Double> ours = balsa.rounds(figure);
-        Map<Integer, Double> theirs = other.rounds(figure);
-        boolean isPaired = ours.size() > 1 && ours.keySet().equals(theirs.keySet());
-        return isPaired && Double.isFinite(unpaired.value()) ? Estimate.pairedRatio(ours, theirs) : unpaired;
+        Estimate paired = Estimate.pairedRatio(balsa.rounds(figure), other.rounds(figure));
+        if (balsa.rounds(figure).size() == 1 && Double.isFinite(paired.value())) {
+            paired = Estimate.pairedRatio(balsa.turns(), other.turns());
+        }
+        return Double.isFinite(paired.error()) && Double.isFinite(unpaired.value()) ? paired : unpaired;
     }
 
     private static String brief(String row, Map<String, Cell> cells, String column) {
-        String ratio = Estimate.number(ratio(row, cells, column).value(), 2);
+        Estimate ratio = ratio(row, cells, column);
+        String error =
+                Double.isFinite(ratio.error()) ? " ± " + Math.round(100 * ratio.error() / ratio.value()) + " %" : "";
         return Estimate.number(cells.get(column).mean(Figures.SCORE))
                 + marks(cells.get(column))
-                + (ratio.isEmpty() ? "" : " (" + ratio + "×)");
+                + (Double.isFinite(ratio.value()) ? " (" + Estimate.number(ratio.value(), 2) + "×" + error + ")" : "");
     }
 
     private static String score(Cell cell) {
@@ -203,6 +206,7 @@ public final class Tables {
         int failures = cell.rounds(Figures.FAILED).size();
         return (cell.mean(WarmUp.FLAT) < 1 ? "†" : "")
                 + (cell.mean(ProcessCosts.CLIENT_SHARE) > 50 ? "‡" : "")
+                + (cell.mean(ProcessCosts.IDLE) > 10 ? "§" : "")
                 + (failures > 0 ? " failed " + failures + "×" : "")
                 + (cell.rounds(Figures.MISSING).isEmpty() ? "" : " run scripts/install-test-servers");
     }

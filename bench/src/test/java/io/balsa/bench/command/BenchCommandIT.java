@@ -42,6 +42,7 @@ class BenchCommandIT {
             textBlock =
                     """
                     --only=^free.lock                                        ; but not the loss of that server|install-test-servers
+                    --preset=one-caller                                      ; (?s)idle, % of a core.*floor.*its watcher
                     --only=^registration                                     ; Consul, no adapter
                     --only=embedded.node:.balsa|core.commit                  ; Chronicle Queue log
                     as-users --only=(each|leader|users):.balsa,.(64|256)     ; put, TLS and users, 256 in flight
@@ -56,13 +57,14 @@ class BenchCommandIT {
     }
 
     @Test
-    void aResumedRunMeasuresOnlyWhatIsMissing() throws IOException {
+    void aResumedRunRepeatsOnlyIncompleteRows() throws IOException {
         Path page = Files.writeString(
                 directory.resolve("page.md"), "above\n<!-- results: begin -->\nstale\n<!-- results: end -->\n");
         run("as-users --only=memory:.balsa,.256");
 
         assertThat(run("as-users --only=memory:.(balsa|jgroups).*256 --resume --page=" + page))
-                .startsWith("1 trials");
+                .startsWith("2 trials");
+        assertThat(run("as-users --only=memory:.(balsa|jgroups).*256 --resume")).startsWith("0 trials");
         assertThat(page)
                 .content()
                 .startsWith("above\n")

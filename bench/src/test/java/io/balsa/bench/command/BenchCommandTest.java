@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +40,13 @@ class BenchCommandTest {
             delimiter = ';',
             textBlock =
                     """
-                    -f 2                                          ; 54 trials
+                    -f 2                                          ; 66 trials
                     --only ^free -p outstanding=16 -prof gc       ; free lock: consul, 16 in flight
                     --only ^free -p rate=50                       ; free lock: balsa, 256 in flight, rate=50
                     --only ^free -p backend=NATIVE,REDIS          ; 2 trials
                     --only fsync.*16.outst.*:.ratis$              ; fsync, TCP, 16 outstanding: ratis
                     --only ^locks:.acquire                        ; release, outstanding=1, next=CONTINUATION, backend=REDIS
+                    --preset one-caller                           ; 6 trials
                     --quick                                       ; memory, same JVM, 256 outstanding: microraft
                     --targets                                     ; fsync, TCP, 256 outstanding, by continuations: jgroups-raft
                     --quick --only fsync.*:.balsa|round.trip      ; 8 trials
@@ -130,6 +132,14 @@ class BenchCommandTest {
                 new Presets(name -> List.of()).trials(Presets.lines().keySet().toArray(String[]::new));
 
         assertThat(trials.stream().map(Trial::benchmark)).containsAll(Presets.benchmarks());
+        assertThat(trials.stream()
+                        .filter(Trial::canPause)
+                        .collect(Collectors.groupingBy(
+                                trial -> List.of(trial.row(), trial.setup()),
+                                Collectors.mapping(Trial::column, Collectors.toSet())))
+                        .values())
+                .as("the columns that would need one JVM at once")
+                .allMatch(columns -> columns.size() == 1);
         for (Trial trial : trials) {
             Map<String, String> values = trial.parameters();
             assertThat(values.keySet())

@@ -68,6 +68,20 @@ class ReportTest {
     }
 
     @Test
+    void oneRoundPairsOnlyIterationsThatTookTurns() {
+        Map.of("balsa", 1, "floor", 2).forEach((column, speed) -> {
+            Figures.Cell cell = figures.cell("turns", column);
+            List.of(1, 2, 3, 4).forEach(turn -> cell.put(Figures.ITERATION + turn, 1, 100 * speed * turn, ""));
+            cell.put(Figures.SCORE, 1, 250 * speed, "");
+            cell.put("p50", 1, 3000.0 / speed, "us");
+        });
+        assertThat(Tables.results(figures).markdown(false)).contains("| 0.5 ± 0.58 |");
+        figures.cell("turns", "balsa").put(ProcessCosts.IDLE, 1, 11, "%");
+        figures.cell("turns", "floor").put(ProcessCosts.IDLE, 1, 0, "%");
+        assertThat(Tables.results(figures).markdown(false)).contains("§ |   | 3 | 2 | 11 |", "410 | 0.5 ± 0 |");
+    }
+
+    @Test
     void scriptsGetTheReleasedKeysAndUnits() throws IOException {
         Map.of(Figures.SCORE, 9, "p50", 1500, WarmUp.SECOND + 2, 4, "server 2: allocated", 7)
                 .forEach((name, value) ->
@@ -145,16 +159,17 @@ class ReportTest {
         Path manual = Files.copy(
                 Path.of("../docs/performance.md"),
                 Files.createDirectory(directory.resolve("docs")).resolve("performance.md"));
+        Path details = Files.copy(Path.of("../docs/benchmarks.md"), manual.resolveSibling("benchmarks.md"));
+        new Report("latency", figures, Map.of()).check(manual);
         for (Path page : List.of(readme, manual, readme, manual)) {
             report.publish(page);
         }
 
         assertThat(Files.readString(readme))
-                .containsOnlyOnce("| 1,000† | 2,000‡ (0.5×) |")
-                .contains("(docs/images/comparison.svg)", "## Quick start");
-        assertThat(Files.readString(manual))
-                .containsOnlyOnce("Version <7>")
-                .contains("| server 1 | GC 3 | 12 |", "## Tuning");
+                .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
+                .contains("(docs/images/comparison.svg)");
+        assertThat(Files.readString(manual)).contains("(0.5× ± 25 %)", "(images/comparison.svg)", "## Tuning");
+        assertThat(Files.readString(details)).containsOnlyOnce("Version <7>").contains("| server 1 | GC 3 | 12 |");
         assertThat(directory.resolve("docs/images/comparison.svg")).exists();
     }
 }

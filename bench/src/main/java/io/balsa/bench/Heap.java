@@ -1,5 +1,6 @@
 package io.balsa.bench;
 
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 
 /** Measures the heap in use, for the size of objects. */
@@ -7,6 +8,14 @@ public final class Heap {
     private static final int COLLECTIONS = 2;
 
     private Heap() {}
+
+    /** How often G1, the serial or the parallel collector has stopped this JVM to collect the whole heap. */
+    public static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> collector.getName().matches("G1 Old Generation|MarkSweepCompact|PS MarkSweep"))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
+    }
 
     /** The bytes in use after full collections. */
     public static long usedBytes() {

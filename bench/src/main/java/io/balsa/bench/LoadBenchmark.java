@@ -5,8 +5,6 @@ import io.balsa.bench.lock.LockService;
 import io.balsa.bench.replication.ReplicationGroup;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,10 +16,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.infra.IterationParams;
@@ -31,7 +26,6 @@ import org.openjdk.jmh.runner.IterationType;
  * Puts load on a system that is started and warmed up before a trial, and stopped after it. Each benchmark says what to start, and
  * what an operation is. JMH's score is the rate of operations.
  */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 1, time = 1)
@@ -50,8 +44,6 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
     @Param("0")
     public int rate;
 
-    protected final Latencies latencies = Latencies.current();
-    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final Window.Operation submission = this::submit;
     private ClosedLoop loop;
     private BenchmarkParams trial;
@@ -86,12 +78,6 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
         return trial.getBenchmark();
     }
 
-    /** Closes a part after the trial, or when the start fails. The last part is closed first. */
-    protected final <T extends AutoCloseable> T closeLater(T part) {
-        parts.push(part);
-        return part;
-    }
-
     /** Starts servers, unless an earlier trial has left its own to this one. */
     protected final LockService serve(Backend backend, Path directory) throws IOException, InterruptedException {
         LockService servers = Turns.areTaken() ? Turns.sharedServers(backend) : closeLater(backend.serve(directory));
@@ -103,12 +89,11 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
     @Setup(Level.Trial)
     public final void start(BenchmarkParams benchmark) throws Exception {
         trial = benchmark;
-        ScratchDirectory directory = ScratchDirectory.create();
-        closeLater(directory::delete);
         try {
-            loop = open(directory.path().toAbsolutePath());
+            loop = open(newDirectory());
             warmUp();
             warmedUp();
+            closeLater(this::finish);
             Turns.running = this;
         } catch (Exception e) {
             closeParts();
@@ -189,34 +174,18 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
         pace = rate > 0 ? new Pace(rate) : null;
     }
 
-    /** Waits for the operations in flight, and stops everything. */
-    @TearDown(Level.Trial)
-    public final void end() throws Exception {
-        try {
-            if (costs != null) {
-                pauseForProfilers();
-                costs.report(operations + loop.skipCompleted());
-            }
-            loop.drain();
-        } finally {
-            closeParts();
+    private void finish() throws IOException, TimeoutException {
+        if (costs != null) {
+            pauseForProfilers();
+            costs.report(operations + loop.skipCompleted());
         }
+        loop.drain();
     }
 
     /** Attaching to the servers takes seconds, in which no operation would be counted. */
     private void pauseForProfilers() throws TimeoutException {
         if (ServerProfilers.isAnyRequested()) {
             loop.drain();
-        }
-    }
-
-    private void closeParts() throws Exception {
-        if (!parts.isEmpty()) {
-            try {
-                parts.pop().close();
-            } finally {
-                closeParts();
-            }
         }
     }
 

@@ -47,18 +47,9 @@ public final class Window implements ClosedLoop {
         void start(ReplicationGroup.Completion completion);
     }
 
-    /**
-     * Starts an operation when there is room; its latency counts from then.
-     *
-     * @throws IllegalStateException if an earlier one has failed
-     */
-    public void submit(Operation operation, Latencies latencies) {
-        submit(operation, 0, latencies);
-    }
-
     @Override
     public void operate(Operation operation, Latencies latencies) {
-        submit(operation, latencies);
+        submit(operation, 0, latencies);
     }
 
     /**
@@ -68,14 +59,10 @@ public final class Window implements ClosedLoop {
      * @throws IllegalStateException if an earlier one has failed
      */
     void submit(Operation operation, long beganNanos, Latencies latencies) {
-        operation.start(begin(beganNanos, latencies));
-    }
-
-    private ReplicationGroup.Completion begin(long beganNanos, Latencies latencies) {
         awaitAtMost(outstanding - 1, Long.MAX_VALUE);
         underWay.incrementAndGet();
         long began = beganNanos == 0 ? System.nanoTime() : beganNanos;
-        return failed -> {
+        operation.start(failed -> {
             if (failed == null) {
                 latencies.record(System.nanoTime() - began);
             } else {
@@ -87,7 +74,7 @@ public final class Window implements ClosedLoop {
                 // then.
                 LockSupport.unpark(sleeper.getAndSet(null));
             }
-        };
+        });
     }
 
     @Override

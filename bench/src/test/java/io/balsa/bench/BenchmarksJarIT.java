@@ -63,32 +63,10 @@ class BenchmarksJarIT {
     /** Chronicle Queue and Aeron need flags, which the benchmark sets. */
     @Test
     void measuresProductsThatNeedFlagsOfTheJvm() throws IOException, InterruptedException {
-        String output = run(
-                "-f",
-                "1",
-                "-wi",
-                "0",
-                "-i",
-                "1",
-                "-r",
-                "100ms",
-                "-foe",
-                "true",
-                "-jvmArgsAppend",
-                "-Dbalsa.bench.warmUpSeconds=0",
-                "-prof",
-                "io.balsa.bench.LatencyProfiler",
-                "-p",
-                "product=balsa,balsa-chronicle,aeron-cluster",
-                "-p",
-                "durability=FSYNC",
-                "-p",
-                "network=TCP",
-                "-p",
-                "outstanding=16",
-                "-p",
-                "payloadBytes=128",
-                "ReplicationBenchmark");
+        String output = run(("-f 1 -wi 0 -i 1 -r 100ms -foe true -jvmArgsAppend -Dbalsa.bench.warmUpSeconds=0"
+                        + " -prof io.balsa.bench.LatencyProfiler -p product=balsa,balsa-chronicle,aeron-cluster"
+                        + " -p durability=FSYNC -p network=TCP -p outstanding=16 -p payloadBytes=128 ReplicationBenchmark")
+                .split(" ", -1));
         assertThat(output.lines().filter(line -> line.matches("ReplicationBenchmark\\.replicate +FSYNC .* ops/s")))
                 .as(output)
                 .hasSize(3);

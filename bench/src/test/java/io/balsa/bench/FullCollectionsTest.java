@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 class FullCollectionsTest {
     @Test
     void countsThoseThatGoThroughTheWholeHeap() {
-        FullCollections before = FullCollections.now();
+        long before = Heap.fullCollections();
 
         Heap.usedBytes();
 
-        assertThat(FullCollections.now().count()).isGreaterThan(before.count());
+        assertThat(Heap.fullCollections()).isGreaterThan(before);
     }
 }

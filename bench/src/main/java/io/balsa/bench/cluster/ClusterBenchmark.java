@@ -88,7 +88,7 @@ public class ClusterBenchmark extends LoadBenchmark {
     private void writeKeys() throws TimeoutException {
         Window puts = new Window(WARM_UP_OUTSTANDING);
         for (int i = 0; i < keySpace; i++) {
-            puts.submit(completion -> client.put(key(keySpace), VALUE, completion), latencies);
+            puts.operate(completion -> client.put(key(keySpace), VALUE, completion), latencies);
         }
         puts.drain();
     }

@@ -1,6 +1,7 @@
 package io.balsa.bench.cluster;
 
 import io.balsa.bench.ServerProfilers;
+import io.balsa.bench.lock.ServerProcesses;
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.client.RaftClient;
@@ -18,9 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -50,7 +49,7 @@ public final class ServerCluster implements AutoCloseable {
     private final Path directory;
     private final boolean secured;
     private final String password = UUID.randomUUID().toString();
-    private final Deque<ServerProcess> servers = new ArrayDeque<>();
+    private final ServerProcesses servers = new ServerProcesses();
     private final List<Member> members = new ArrayList<>();
 
     private record Member(String id, int peerPort, int clientPort) {}
@@ -70,12 +69,8 @@ public final class ServerCluster implements AutoCloseable {
         return start(directory, false);
     }
 
-    /** Like {@link #start(Path)}, with mTLS. Its sessions belong to a user who may only write the prefix {@code key-}. */
-    public static ServerCluster startSecured(Path directory) throws IOException {
-        return start(directory, true);
-    }
-
-    private static ServerCluster start(Path directory, boolean secured) throws IOException {
+    /** If it is secured, it has mTLS, and its sessions belong to a user who may only write the prefix {@code key-}. */
+    public static ServerCluster start(Path directory, boolean secured) throws IOException {
         Path jar = jar();
         ServerCluster cluster = new ServerCluster(directory, secured);
         try {
@@ -120,7 +115,7 @@ public final class ServerCluster implements AutoCloseable {
                 builder.directory(directory.toFile()).redirectErrorStream(true).start();
         String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (command.onExit().join().exitValue() != 0) {
-            throw new IllegalStateException("balsa " + arguments + " failed: " + output + outputs());
+            throw new IllegalStateException("balsa " + arguments + " failed: " + output + servers.outputs());
         }
     }
 
@@ -158,7 +153,7 @@ public final class ServerCluster implements AutoCloseable {
         Path configuration = directory.resolve(member.id() + ".yaml");
         Files.writeString(configuration, configurationOf(member));
         List<String> command = commandOf(jar, "serve", "--config", configuration.toString());
-        servers.push(ServerProcess.start(command, directory.resolve(member.id() + ".log")));
+        servers.start(command, directory.resolve(member.id() + ".log"));
     }
 
     private static List<String> commandOf(Path jar, String... arguments) {
@@ -240,22 +235,12 @@ public final class ServerCluster implements AutoCloseable {
         try {
             return Session.connect(addresses(), options.build());
         } catch (RequestException e) {
-            throw new IllegalStateException("no session with the servers, which say:\n" + outputs(), e);
+            throw new IllegalStateException("no session with the servers, which say:\n" + servers.outputs(), e);
         }
-    }
-
-    private String outputs() throws IOException {
-        StringBuilder all = new StringBuilder();
-        for (ServerProcess server : servers) {
-            all.append(server.output());
-        }
-        return all.toString();
     }
 
     @Override
     public void close() throws IOException {
-        while (!servers.isEmpty()) {
-            servers.pop().close();
-        }
+        servers.close();
     }
 }

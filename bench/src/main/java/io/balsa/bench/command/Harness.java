@@ -56,15 +56,6 @@ final class Harness {
         boolean inTurns() {
             return trials.size() > 1;
         }
-
-        /** The setups whose JVMs it takes over. Rounds share none, so that they are independent. */
-        List<List<Object>> inherits(Heat previous) {
-            return trials.stream()
-                    .map(Trial::setup)
-                    .filter(setup -> inTurns() && previous.inTurns() && round == previous.round)
-                    .filter(previous.trials.stream().map(Trial::setup).toList()::contains)
-                    .toList();
-        }
     }
 
     /** @throws IllegalArgumentException if the options select nothing, or name a file that can't be used */
@@ -223,8 +214,15 @@ final class Harness {
         return (long) Math.ceil(seconds / 60);
     }
 
+    /** The setups whose JVMs a heat takes over. Rounds share none, so that they are independent. */
     private static List<List<Object>> inherited(List<Heat> heats, int index) {
-        return index == 0 ? List.of() : heats.get(index).inherits(heats.get(index - 1));
+        Heat heat = heats.get(index);
+        Heat last = heats.get(Math.max(0, index - 1));
+        return heat.trials().stream()
+                .map(Trial::setup)
+                .filter(setup -> index > 0 && heat.inTurns() && last.inTurns() && heat.round() == last.round())
+                .filter(last.trials().stream().map(Trial::setup).toList()::contains)
+                .toList();
     }
 
     private double expectedWarmUp(Trial trial) {

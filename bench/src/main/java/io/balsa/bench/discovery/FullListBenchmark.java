@@ -1,6 +1,7 @@
 package io.balsa.bench.discovery;
 
 import io.balsa.bench.JvmFlags;
+import io.balsa.bench.OwnJvmBenchmark;
 import io.balsa.discovery.NativeDiscovery;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.ServiceSelection;
@@ -19,14 +20,10 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /** A client lists all services for the first time, over the network. */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @Fork(
@@ -34,7 +31,7 @@ import org.openjdk.jmh.annotations.Warmup;
         jvmArgsPrepend = {JvmFlags.LARGE_MIN_HEAP, JvmFlags.LARGE_MAX_HEAP})
 @Warmup(iterations = 3)
 @Measurement(iterations = 5)
-public class FullListBenchmark {
+public class FullListBenchmark extends OwnJvmBenchmark {
     private static final int INSTANCES_OF_A_SERVICE = 10;
     /** A session takes a limited number of commands at once. */
     private static final int WAVE = 500;
@@ -42,18 +39,16 @@ public class FullListBenchmark {
     @Param("100000")
     public int instances;
 
-    private CoordinationNode node;
-    private Session registering;
     private Session listing;
 
     /** Starts a node in this JVM, and registers the instances. */
     @Setup(Level.Trial)
     public void start() {
-        node = CoordinationNode.builder("n1")
+        CoordinationNode node = closeLater(CoordinationNode.builder("n1")
                 .member("n1", "127.0.0.1:0")
                 .inMemory()
-                .start();
-        registering = node.openSession();
+                .start());
+        Session registering = closeLater(node.openSession());
         for (int first = 0; first < instances; first += WAVE) {
             CompletableFuture.allOf(IntStream.range(first, Math.min(instances, first + WAVE))
                             .mapToObj(i -> registering
@@ -63,15 +58,7 @@ public class FullListBenchmark {
                             .toArray(CompletableFuture[]::new))
                     .join();
         }
-        listing = Session.connect(node.clientAddress());
-    }
-
-    /** Ends the node. */
-    @TearDown(Level.Trial)
-    public void end() {
-        listing.close();
-        registering.close();
-        node.close();
+        listing = closeLater(Session.connect(node.clientAddress()));
     }
 
     @Benchmark

@@ -14,14 +14,10 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /** Lists a service from the copy that a watch keeps; the same for all registries. */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 2)
@@ -32,30 +28,20 @@ public class LocalCopyBenchmark extends OwnJvmBenchmark {
     @Param({"10", "1000"})
     public int instances;
 
-    private CoordinationNode node;
-    private Session session;
     private ServiceDiscovery client;
 
     /** Starts a node in this JVM, and registers the instances. */
     @Setup(Level.Trial)
     public void start() {
-        node = CoordinationNode.builder("n1")
+        CoordinationNode node = closeLater(CoordinationNode.builder("n1")
                 .member("n1", "127.0.0.1:0")
                 .inMemory()
-                .start();
-        session = node.openSession();
-        client = NativeDiscovery.on(session);
+                .start());
+        Session session = closeLater(node.openSession());
+        client = closeLater(NativeDiscovery.on(session));
         for (int i = 0; i < instances; i++) {
             client.register(RegistryBenchmark.instance(SERVICE, i));
         }
-    }
-
-    /** Ends the node. */
-    @TearDown(Level.Trial)
-    public void end() {
-        client.close();
-        session.close();
-        node.close();
     }
 
     @Benchmark

@@ -1,6 +1,6 @@
 package io.balsa.bench.growth;
 
-import io.balsa.bench.AllocatedBytes;
+import com.sun.management.ThreadMXBean;
 import io.balsa.bench.ClosedLoop;
 import io.balsa.bench.Findings;
 import io.balsa.bench.LoadBenchmark;
@@ -9,9 +9,15 @@ import io.balsa.bench.balsa.BalsaGroup;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.raft.adapter.LogStorageKind;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Param;
@@ -41,7 +47,7 @@ public class AllocationBenchmark extends LoadBenchmark {
     private Window window;
     private byte[] command;
     private Pattern ofLeader;
-    private AllocatedBytes before;
+    private Map<String, Long> before;
     private long commands;
 
     @Override
@@ -59,20 +65,29 @@ public class AllocationBenchmark extends LoadBenchmark {
     @Setup(Level.Iteration)
     public void beginCounting() {
         commands = 0;
-        before = AllocatedBytes.now();
+        before = allocatedBytes();
     }
 
     /** Tells what each command took. */
     @TearDown(Level.Iteration)
     public void tellAllocation() throws TimeoutException {
         window.drain();
-        AllocatedBytes after = AllocatedBytes.now();
-        long leader = after.since(before, ofLeader.asPredicate());
-        long client = after.since(before, Thread.currentThread().getName()::equals);
-        long all = after.since(before, name -> true);
-        Findings.current().put("leaderBytes", (double) leader / commands, "B");
-        Findings.current().put("clientBytes", (double) client / commands, "B");
-        Findings.current().put("othersBytes", (double) (all - leader - client) / commands, "B");
+        Map<String, Long> sums = new HashMap<>();
+        allocatedBytes().forEach((thread, bytes) -> {
+            String other = thread.equals(Thread.currentThread().getName()) ? "client" : "others";
+            String role = ofLeader.matcher(thread).find() ? "leader" : other;
+            sums.merge(role, Math.max(0, bytes - before.getOrDefault(thread, 0L)), Long::sum);
+        });
+        sums.forEach((role, bytes) -> Findings.current().put(role + "Bytes", (double) bytes / commands, "B"));
+    }
+
+    private static Map<String, Long> allocatedBytes() {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        return Arrays.stream(threads.dumpAllThreads(false, false, 0))
+                .collect(Collectors.toMap(
+                        ThreadInfo::getThreadName,
+                        thread -> threads.getThreadAllocatedBytes(thread.getThreadId()),
+                        Long::sum));
     }
 
     @Benchmark

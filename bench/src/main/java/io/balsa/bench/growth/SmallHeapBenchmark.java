@@ -2,7 +2,6 @@ package io.balsa.bench.growth;
 
 import io.balsa.bench.ClosedLoop;
 import io.balsa.bench.Findings;
-import io.balsa.bench.FullCollections;
 import io.balsa.bench.Heap;
 import io.balsa.bench.JvmFlags;
 import io.balsa.bench.LoadBenchmark;
@@ -66,7 +65,7 @@ public class SmallHeapBenchmark extends LoadBenchmark {
     private BalsaGroup group;
     private Window window;
     private byte[] command;
-    private FullCollections before;
+    private long before;
 
     /** Starts the group. */
     @Override
@@ -98,15 +97,15 @@ public class SmallHeapBenchmark extends LoadBenchmark {
     /** Begins to count. */
     @Setup(Level.Iteration)
     public void beginCounting() {
-        before = FullCollections.now();
+        before = Heap.fullCollections();
     }
 
     /** Tells what the collector had to do, and what it leaves. */
     @TearDown(Level.Iteration)
     public void tellMemory() throws TimeoutException {
         window.drain();
-        FullCollections after = FullCollections.now();
-        Findings.current().put("fullCollections", (double) (after.count() - before.count()), "in all");
+        long after = Heap.fullCollections();
+        Findings.current().put("fullCollections", (double) (after - before), "in all");
         Findings.current().put("inUse", Heap.usedBytes() / MEGABYTE, "MB");
     }
 

@@ -43,7 +43,7 @@ public class KeyWatchersBenchmark extends LoadBenchmark {
             });
         }
         Window window = new Window(1);
-        window.submit(this::submit, latencies);
+        window.operate(this::submit, latencies);
         return window;
     }
 

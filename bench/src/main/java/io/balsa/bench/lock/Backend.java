@@ -39,10 +39,9 @@ public enum Backend {
      */
     public LockService serve(Path directory) throws IOException, InterruptedException {
         return switch (this) {
-            case NATIVE -> NativeLockService.of(ServerCluster.start(directory));
+            case NATIVE, SECURED -> NativeLockService.of(ServerCluster.start(directory, this == SECURED));
             case EMBEDDED -> NativeLockService.embedded(directory, Role.LEADER);
             case EMBEDDED_FOLLOWER -> NativeLockService.embedded(directory, Role.FOLLOWER);
-            case SECURED -> NativeLockService.of(ServerCluster.startSecured(directory));
             case REDIS -> RedisLockService.start(directory, 0);
             case THREE_REDIS -> RedisLockService.start(directory, 2);
             case ZOOKEEPER -> ZooKeeperLockService.start(directory);

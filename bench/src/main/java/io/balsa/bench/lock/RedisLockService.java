@@ -29,40 +29,22 @@ final class RedisLockService implements LockService {
     static RedisLockService start(Path directory, int replicas) throws IOException, InterruptedException {
         Path program = InstalledProgram.find(PROGRAM);
         RedisLockService service = new RedisLockService(LocalPorts.free());
-        service.start(program, service.port, directory);
-        List<String> addresses = new ArrayList<>();
+        service.start(program, service.port, directory, "");
         for (int port : LocalPorts.free(replicas)) {
-            service.start(program, port, Files.createDirectory(directory.resolve("replica-" + port)));
-            addresses.add("redis://" + HOST + ":" + port);
-        }
-        if (replicas > 0) {
-            RedisReplicas.attach(service.address(), addresses);
+            Path data = Files.createDirectory(directory.resolve("replica-" + port));
+            service.start(program, port, data, " --replicaof " + HOST + " " + service.port);
         }
         return service;
     }
 
-    private void start(Path program, int port, Path directory) throws IOException, InterruptedException {
-        processes.start(
-                List.of(
-                        program.toString(),
-                        "--bind",
-                        HOST,
-                        "--port",
-                        String.valueOf(port),
-                        "--dir",
-                        directory.toString(),
-                        "--save",
-                        "",
-                        "--appendonly",
-                        "yes",
-                        "--appendfsync",
-                        "always"),
-                directory.resolve("redis.log"));
-        processes.await("a Redis server at port " + port, () -> serves(port));
-    }
-
-    private static boolean serves(int port) {
-        return ServerProbe.ask(port, "PING\r\nQUIT\r\n").startsWith("+PONG");
+    private void start(Path program, int port, Path directory, String role) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of(program.toString(), "--dir", directory.toString(), "--save", ""));
+        String options = "--appendonly yes --appendfsync always --repl-diskless-sync-delay 0 --bind " + HOST;
+        command.addAll(List.of((options + " --port " + port + role).split(" ", -1)));
+        processes.start(command, directory.resolve("redis.log"));
+        processes.await("a Redis server at port " + port, () -> ServerProbe.ask(port, "INFO replication\r\nQUIT\r\n")
+                .matches("(?s).*(role:master|master_link_status:up).*"));
     }
 
     @Override

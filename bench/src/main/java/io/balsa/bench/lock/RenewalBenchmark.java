@@ -8,15 +8,18 @@ import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeoutException;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 
 /** One client renews the locks that it holds, in turn. */
 public class RenewalBenchmark extends LoadBenchmark {
+    /** Outlasts the wait for the warm-ups of other products. */
+    private static final Duration TTL = Duration.ofHours(1);
+
     @Param({"NATIVE", "REDIS", "ZOOKEEPER", "CONSUL"})
     public Backend backend;
 
@@ -31,25 +34,11 @@ public class RenewalBenchmark extends LoadBenchmark {
     @Override
     protected ClosedLoop open(Path directory) throws Exception {
         int locks = Math.max(outstanding, WARM_UP_OUTSTANDING);
-        acquire(closeLater(serve(backend, directory).open(locks, LockOptions.defaults())), locks);
-        return new Window(outstanding);
-    }
-
-    private void acquire(DistributedLock client, int count) throws TimeoutException {
-        Window acquisitions = new Window(16);
-        for (int i = 0; i < count; i++) {
-            String key = "held-" + i;
-            acquisitions.submit(completion -> acquire(client, key, completion), latencies);
+        DistributedLock client = closeLater(serve(backend, directory).open(locks, LockOptions.defaults()));
+        for (int i = 0; i < locks; i++) {
+            idle.add(client.acquire("held-" + i, TTL));
         }
-        acquisitions.drain();
-        // Only renewals are measured.
-        latencies.discard();
-    }
-
-    private void acquire(DistributedLock client, String key, ReplicationGroup.Completion completion) {
-        CompletableFuture<?> unused = client.acquireAsync(key, LockBenchmark.TTL)
-                .thenAccept(idle::add)
-                .whenComplete((added, failure) -> completion.done(failure));
+        return new Window(outstanding);
     }
 
     @Benchmark
@@ -60,7 +49,7 @@ public class RenewalBenchmark extends LoadBenchmark {
     @Override
     protected void submit(ReplicationGroup.Completion completion) {
         LockLease lease = idle.remove();
-        CompletableFuture<?> unused = lease.renewAsync(LockBenchmark.TTL).whenComplete((renewed, failure) -> {
+        CompletableFuture<?> unused = lease.renewAsync(TTL).whenComplete((renewed, failure) -> {
             idle.add(lease);
             completion.done(failure != null || renewed ? failure : lost(lease));
         });

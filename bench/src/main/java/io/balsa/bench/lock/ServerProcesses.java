@@ -12,13 +12,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /** The processes of one service, which end together. Not thread-safe. */
-final class ServerProcesses implements AutoCloseable {
+public final class ServerProcesses implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
     private final Deque<ServerProcess> processes = new ArrayDeque<>();
 
     /** Starts one more; all end if it can't be started. */
-    void start(List<String> command, Path log) throws IOException {
+    public void start(List<String> command, Path log) throws IOException {
         try {
             processes.push(ServerProcess.start(command, log));
         } catch (IOException e) {
@@ -46,7 +46,8 @@ final class ServerProcesses implements AutoCloseable {
         }
     }
 
-    private String outputs() throws IOException {
+    /** What they have printed. */
+    public String outputs() throws IOException {
         StringBuilder all = new StringBuilder();
         for (ServerProcess process : processes) {
             all.append(process.output());

@@ -8,7 +8,7 @@ interface BatchWriter extends AutoCloseable {
     void writeBatch() throws IOException;
 
     /** Does now and then what is not part of writing a batch, but keeps the disk from filling up. */
-    void tidyUp();
+    default void tidyUp() {}
 
     @Override
     void close() throws IOException;

@@ -1,12 +1,9 @@
 package io.balsa.bench.parts;
 
-import io.balsa.bench.Latencies;
 import io.balsa.bench.OwnJvmBenchmark;
-import io.balsa.bench.ScratchDirectory;
 import io.balsa.bench.balsa.BalsaGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.raft.adapter.LogStorageKind;
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -15,14 +12,11 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /** From the start of all nodes until a leader has applied a first command; durable, over TCP, election timeout 500 ms. */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @Warmup(iterations = 2)
@@ -31,25 +25,21 @@ public class ElectionBenchmark extends OwnJvmBenchmark {
     @Param("3")
     public int nodes;
 
-    private final Latencies latencies = Latencies.current();
-    private ScratchDirectory directory;
     private BalsaGroup group;
 
     /** Makes the nodes. */
     @Setup(Level.Invocation)
     public void build() throws Exception {
-        directory = ScratchDirectory.create();
-        group = BalsaGroup.build(
-                new Setting(nodes, Setting.Durability.FSYNC, Setting.Network.TCP, directory.path()),
+        group = closeLater(BalsaGroup.build(
+                new Setting(nodes, Setting.Durability.FSYNC, Setting.Network.TCP, newDirectory()),
                 LogStorageKind.SEGMENT,
-                BalsaGroup.Variation.NONE);
+                BalsaGroup.Variation.NONE));
     }
 
     /** Ends the group. */
     @TearDown(Level.Invocation)
-    public void end() throws IOException {
-        group.close();
-        directory.delete();
+    public void end() throws Exception {
+        closeParts();
     }
 
     @Benchmark

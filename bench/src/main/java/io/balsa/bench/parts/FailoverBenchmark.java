@@ -1,15 +1,12 @@
 package io.balsa.bench.parts;
 
-import io.balsa.bench.Latencies;
 import io.balsa.bench.OwnJvmBenchmark;
-import io.balsa.bench.ScratchDirectory;
 import io.balsa.bench.balsa.BalsaGroup;
 import io.balsa.bench.replication.Setting;
 import io.balsa.raft.adapter.LogStorageKind;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.Transport;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +18,11 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /** From the leader's end until another leader has applied a command; durable, over TCP, with an election timeout of 500 ms. */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 @Warmup(iterations = 2)
@@ -50,9 +44,7 @@ public class FailoverBenchmark extends OwnJvmBenchmark {
     @Param("3")
     public int nodes;
 
-    private final Latencies latencies = Latencies.current();
     private final List<SeverableTransport> transports = new ArrayList<>();
-    private ScratchDirectory directory;
     private BalsaGroup group;
     private RaftNode leader;
     private List<RaftNode> others;
@@ -61,14 +53,13 @@ public class FailoverBenchmark extends OwnJvmBenchmark {
     /** Starts a group. */
     @Setup(Level.Invocation)
     public void start() throws Exception {
-        directory = ScratchDirectory.create();
         transports.clear();
         Duration handover = end == End.HANDOVER ? Duration.ofSeconds(2) : Duration.ZERO;
-        group = BalsaGroup.build(
-                new Setting(nodes, Setting.Durability.FSYNC, Setting.Network.TCP, directory.path()),
+        group = closeLater(BalsaGroup.build(
+                new Setting(nodes, Setting.Durability.FSYNC, Setting.Network.TCP, newDirectory()),
                 LogStorageKind.SEGMENT,
                 new BalsaGroup.Variation(
-                        RaftOptions.builder().handoverTimeout(handover).build(), this::severable));
+                        RaftOptions.builder().handoverTimeout(handover).build(), this::severable)));
         group.start();
         leader = group.leader();
         others = group.nodes().stream().filter(node -> node != leader).toList();
@@ -83,10 +74,9 @@ public class FailoverBenchmark extends OwnJvmBenchmark {
 
     /** Ends the group. */
     @TearDown(Level.Invocation)
-    public void end() throws IOException, InterruptedException {
+    public void end() throws Exception {
         closing.join();
-        group.close();
-        directory.delete();
+        closeParts();
     }
 
     @Benchmark

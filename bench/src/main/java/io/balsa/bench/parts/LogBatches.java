@@ -8,7 +8,6 @@ import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.storage.DataDirectory;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 
 /** Batches of entries in a log as a node has it. */
 final class LogBatches implements BatchWriter {
@@ -47,11 +46,7 @@ final class LogBatches implements BatchWriter {
             index++;
             batch[i] = new LogEntry(index, 1, EntryType.COMMAND, index, payload);
         }
-        log.append(entries());
-    }
-
-    private List<LogEntry> entries() {
-        return Arrays.asList(batch);
+        log.append(Arrays.asList(batch));
     }
 
     void sync() {

@@ -1,8 +1,6 @@
 package io.balsa.bench.parts;
 
-import io.balsa.bench.Latencies;
 import io.balsa.bench.OwnJvmBenchmark;
-import io.balsa.bench.ScratchDirectory;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -12,14 +10,10 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /** A batch of entries, appended to the log and synced once. */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Warmup(iterations = 2, time = 3)
@@ -34,21 +28,12 @@ public class LogBenchmark extends OwnJvmBenchmark {
     @Param("128")
     public int payloadBytes;
 
-    private final Latencies latencies = Latencies.current();
-    private ScratchDirectory directory;
     private BatchWriter batches;
 
     /** Opens an empty log. */
     @Setup(Level.Trial)
     public void open() throws IOException {
-        directory = ScratchDirectory.create();
-        batches = log.open(directory.path(), entries, payloadBytes);
-    }
-
-    @TearDown(Level.Trial)
-    public void close() throws IOException {
-        batches.close();
-        directory.delete();
+        batches = closeLater(log.open(newDirectory(), entries, payloadBytes));
     }
 
     @Benchmark

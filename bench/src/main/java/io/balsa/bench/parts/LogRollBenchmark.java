@@ -1,8 +1,6 @@
 package io.balsa.bench.parts;
 
-import io.balsa.bench.Latencies;
 import io.balsa.bench.OwnJvmBenchmark;
-import io.balsa.bench.ScratchDirectory;
 import io.balsa.raft.adapter.LogStorageKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,14 +16,11 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /** The one append and sync for which a segment has no room left, so that the next segment begins. */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Warmup(iterations = 3)
@@ -38,8 +33,7 @@ public class LogRollBenchmark extends OwnJvmBenchmark {
     @Param({"SEGMENT", "CHRONICLE"})
     public LogStorageKind log;
 
-    private final Latencies latencies = Latencies.current();
-    private ScratchDirectory scratch;
+    private Path scratch;
     private LogBatches batches;
     private int batchesInSegment;
     private Set<Path> before;
@@ -47,8 +41,8 @@ public class LogRollBenchmark extends OwnJvmBenchmark {
     /** Finds out how many batches fill a segment. */
     @Setup(Level.Trial)
     public void open() throws IOException {
-        scratch = ScratchDirectory.create();
-        batches = LogBatches.open(scratch.path(), log, BATCH, PAYLOAD_BYTES);
+        scratch = newDirectory();
+        batches = closeLater(LogBatches.open(scratch, log, BATCH, PAYLOAD_BYTES));
         batches.writeBatch();
         appendUntilItRolls();
         batchesInSegment = appendUntilItRolls();
@@ -68,7 +62,7 @@ public class LogRollBenchmark extends OwnJvmBenchmark {
     }
 
     private Set<Path> files() throws IOException {
-        try (Stream<Path> files = Files.walk(scratch.path())) {
+        try (Stream<Path> files = Files.walk(scratch)) {
             return files.collect(Collectors.toSet());
         }
     }
@@ -89,12 +83,6 @@ public class LogRollBenchmark extends OwnJvmBenchmark {
         if (before.equals(files())) {
             throw new IllegalStateException("the log did not begin a new segment");
         }
-    }
-
-    @TearDown(Level.Trial)
-    public void close() throws IOException {
-        batches.close();
-        scratch.delete();
     }
 
     @Benchmark

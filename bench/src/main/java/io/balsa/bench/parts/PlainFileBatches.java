@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Batches in a plain file, over and over. */
-public final class PlainFileBatches implements BatchWriter {
+final class PlainFileBatches implements BatchWriter {
     private static final int FILE_BYTES = 32 << 20;
     /** What the log adds to each entry: index, term, time, lengths and checksum. */
     private static final int ENTRY_OVERHEAD_BYTES = 33;
@@ -16,17 +16,12 @@ public final class PlainFileBatches implements BatchWriter {
     private final ByteBuffer batch;
     private long position;
 
-    private PlainFileBatches(FileChannel channel, int bytes) {
-        this.channel = channel;
-        this.batch = ByteBuffer.allocateDirect(bytes);
-    }
-
     /** Creates the file, for batches as large as this many entries of the log. */
-    public static PlainFileBatches open(Path file, int entries, int payloadBytes) throws IOException {
-        FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    PlainFileBatches(Path file, int entries, int payloadBytes) throws IOException {
+        channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         channel.write(ByteBuffer.allocateDirect(FILE_BYTES), 0);
         channel.force(true);
-        return new PlainFileBatches(channel, entries * (payloadBytes + ENTRY_OVERHEAD_BYTES));
+        batch = ByteBuffer.allocateDirect(entries * (payloadBytes + ENTRY_OVERHEAD_BYTES));
     }
 
     @Override
@@ -37,11 +32,6 @@ public final class PlainFileBatches implements BatchWriter {
         channel.write(batch.clear(), position);
         channel.force(false);
         position += batch.capacity();
-    }
-
-    @Override
-    public void tidyUp() {
-        // The file does not grow.
     }
 
     @Override

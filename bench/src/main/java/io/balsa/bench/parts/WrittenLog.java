@@ -15,7 +15,7 @@ public enum WrittenLog {
     /** @param directory empty */
     BatchWriter open(Path directory, int entries, int payloadBytes) throws IOException {
         return this == FLOOR
-                ? PlainFileBatches.open(directory.resolve("file"), entries, payloadBytes)
+                ? new PlainFileBatches(directory.resolve("file"), entries, payloadBytes)
                 : LogBatches.open(directory, LogStorageKind.valueOf(name()), entries, payloadBytes);
     }
 }

@@ -122,7 +122,7 @@ public class LargeStoreBenchmark {
             byte[] command = new byte[COMMAND_BYTES];
             random.nextBytes(command);
             ByteBuffer.wrap(command).putLong(key);
-            puts.submit(completion -> group.submit(command, completion), Latencies.current());
+            puts.operate(completion -> group.submit(command, completion), Latencies.current());
             if (key == keys - keys / 2) {
                 // SOFAJRaft deletes its log only up to the snapshot before the last.
                 puts.drain();

@@ -121,7 +121,6 @@ final class Forks {
                 .parent(jmh)
                 .include(Pattern.quote(trial.benchmark().getUsername()) + "$")
                 .forks(inTurns ? 0 : 1)
-                .jvm(java)
                 .jvmArgsAppend(flags(trial, jmh, jar(trial)))
                 .shouldFailOnError(true)
                 .output(files + ".log")
@@ -135,6 +134,8 @@ final class Forks {
             fork.addProfiler(Turns.class)
                     .warmupIterations(1 + jmh.getWarmupIterations().orElse(1))
                     .timeout(jmh.getTimeout().orElse(TimeValue.hours(2)));
+        } else {
+            fork.jvm(java);
         }
         if (!options.jmhArguments.contains(LatencyProfiler.class.getName())) {
             fork.addProfiler(LatencyProfiler.class);

@@ -78,7 +78,6 @@ class BenchCommandIT {
     void aTrialRunsWithSlowSyncs() {
         assumeTrue(Files.exists(Path.of("/usr/include/linux/seccomp.h")), "needs Linux and a C compiler");
 
-        assertThat(run("--preset=latency --only=commit:.balsa,.1000 --sync-delay=1"))
-                .contains("ops/s");
+        assertThat(run("--only=^Raft.commit -p rate=0,1000 --sync-delay=1")).contains("ops/s");
     }
 }

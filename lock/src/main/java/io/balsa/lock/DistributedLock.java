@@ -31,6 +31,8 @@ public interface DistributedLock extends AutoCloseable {
      * <p>The lock has a TTL of 10 s, and is renewed whatever the {@link LockOptions} say. If it is lost, the thread is interrupted. A release
      * that fails is retried in the background, and does not fail the call. The lock is not reentrant.
      *
+     * <p>If this object is closed meanwhile, the work is notified as if the lock were lost, and has one second to stop.
+     *
      * @param wait the longest time to wait; zero does not wait
      * @return the result of the work
      * @throws E if the work throws it
@@ -98,6 +100,15 @@ public interface DistributedLock extends AutoCloseable {
     /**
      * Like {@link #tryAcquire(String, Duration, Duration)}. Cancel the future to stop waiting. A lock that was granted meanwhile
      * is released. So is one that is granted after all dependent stages and calls of {@code get} have timed out or were cancelled.
+     *
+     * <p>If the caller returns to such a future within a minute, the lock is requested again; later the future fails. For a caller
+     * that polls with {@code get}, a grant is kept for at least a second. A timeout of {@code thenCompose(work).get(…)} cancels
+     * nothing: {@code work} still receives the lease.
+     *
+     * <p>Balsa can't see a timeout on a future that it did not create, as in {@code allOf(future)} or
+     * {@code other.thenCompose(x -> future)}. A function that has received the lease must also release it itself, since a timeout
+     * skips a later {@code whenComplete}. Kotlin's {@code await()} can drop a lease that arrives together with a cancellation.
+     * {@code withLockAsync} has none of these problems.
      */
     CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait);
 
@@ -137,7 +148,16 @@ public interface DistributedLock extends AutoCloseable {
      * Releases the newest lease of a key that the calling thread requested itself, or got from a future. If that lease is over, the
      * next holder keeps the lock.
      *
-     * <p>Any other thread releases the newest lease, which was handed over to it. The document about locks says when it does not.
+     * <p>Any other thread releases the newest lease, which was handed over to it.
+     *
+     * <p>If a lease was lost within the last TTL and never released, that thread's call applies to the lost one, and returns false.
+     *
+     * <p>For one TTL after a release by key, such a thread can't release what another thread got from {@code acquire} or
+     * {@code tryAcquire}, unless that thread has terminated or also handed over the previous lock. This keeps a duplicate release
+     * from hitting the next holder.
+     *
+     * <p>A second release returns {@code false}: always for a thread that called {@code acquire} or {@code tryAcquire}, and for one
+     * TTL if it waited on a future.
      *
      * @return false if the caller's lease is over, and nothing was released
      * @deprecated a key does not identify an acquisition. Use {@link LockLease#close} or {@link LockLease#release}

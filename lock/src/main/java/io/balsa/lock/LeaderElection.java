@@ -81,6 +81,9 @@ public final class LeaderElection implements AutoCloseable {
      * the candidates that already wait. The listener first hears that the leadership is over. Use this for a service that always
      * needs a leader.
      *
+     * <p>The leader's work may run inside {@code onElected}. Its thread is interrupted when leadership is lost. If it throws, the
+     * process resigns. After that, or after a leadership of less than 500 ms, it campaigns again with a backoff of 500 ms.
+     *
      * @return close it to end the campaign. If this process leads, it resigns as soon as {@link LeadershipListener#onDeposed} has
      *     returned. Closing does not wait for that
      */

@@ -20,6 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>For a limit that can change during a rolling deployment, keep the capacity at 1,000,000, and let each holder take
  * {@code permits(1_000_000 / limit)}. That is exact for limits up to 1,000.
  *
+ * <p>If a key is already in use with a small capacity, move to a new key. Both have holders during that rollout, unless you
+ * first roll out a version that acquires the old key and then the new one.
+ *
  * <p>Thread-safe. Closing it releases its permits, and leaves the session open.
  */
 public final class NativeSemaphore implements AutoCloseable {

@@ -32,6 +32,17 @@ import java.util.function.BiConsumer;
  *
  * <p>Partitions belong to the session. If it is lost they are revoked, and the instance joins again with the next one. The group's state is in the keys
  * under {@code partition/NAME/}, which the user must be allowed to write. Thread-safe.
+ *
+ * <p>Groups with fewer than four partitions per instance are balanced together, if the same sessions have joined them. Code
+ * that throws is retried with a backoff of 100 ms to 30 s.
+ *
+ * <p>A full state stops no handover or checkpoint, since the keys under {@code partition/} have a reserve. If that is full too,
+ * idle partitions show as unowned.
+ *
+ * <p>The number of partitions changes when all instances ask for the same new one. After an outage, a canary may be back first.
+ * So instances that are at most half as many as those that asked for the old number wait for 5 minutes, with a warning. Their
+ * change, and that of a single instance, is reverted if the others return. Each instance logs a warning about the partitions
+ * that a smaller number drops.
  */
 public final class Partitions implements AutoCloseable {
     /** The largest number of partitions in a group. */

@@ -26,6 +26,11 @@ import java.util.concurrent.locks.Lock;
  * <p>If the service fails, {@link #lock}, {@link #lockInterruptibly} and {@link #tryLock} throw
  * {@link io.balsa.raft.client.RequestException} instead of waiting forever.
  *
+ * <p>Balsa recognizes this within one {@code DistributedLock}, and among the lock objects of one session. A lease from an
+ * asynchronous call, or from another thread, counts only while the thread declares it with
+ * {@code ThreadBoundLock.workUnder(lease)}. {@code @BalsaLock} does that for the body of a method that returns a future or a
+ * publisher, but not for its continuations and operators.
+ *
  * <p>Thread-safe.
  */
 public final class ThreadBoundLock implements Lock {

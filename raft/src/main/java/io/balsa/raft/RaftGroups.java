@@ -32,6 +32,13 @@ import java.util.stream.Collectors;
  * hosts then continue by themselves, also after a crash, and repeating the call waits for that.
  *
  * <p>The data directory has a part for each group. Copy and restore it only as a whole.
+ *
+ * <p>Snapshot transfers share the {@code maxSnapshotBytesPerSecond} of the builder's options, except for a checkpoint that the
+ * log has outrun. A group yields to waiting ones after 10 s.
+ *
+ * <p>At most 8,190 idle groups sleep per pair of hosts, and a running member of an earlier version keeps its groups awake. A
+ * group with a deadline wakes to write the time to its log, every 10 to 60 s by default. If a restarted host takes over, the
+ * deadline is late by up to that interval.
  */
 public final class RaftGroups implements AutoCloseable {
     private static final int MAX_INITIAL_MEMBERS = 32;
@@ -133,6 +140,9 @@ public final class RaftGroups implements AutoCloseable {
      * Deletes a group on all hosts, with its data. A host that is down erases its replica when it returns. Succeeds also if there is no such group.
      * It erases nothing unless a majority of the voters responds or was {@linkplain Hosts#abandon abandoned}.
      *
+     * <p>Every host keeps one small file per deleted name, in {@code catalog/}. If the remaining logs exceed 8 MiB, the group's
+     * entries stay in the shared log for about a second per MiB.
+     *
      * @return completes when a majority of the group's voters has stopped for good, so that its name is free, and this host has erased its replica
      */
     public CompletableFuture<Void> delete(String group) {
@@ -202,6 +212,16 @@ public final class RaftGroups implements AutoCloseable {
      *
      * <p>If the group exists, this host first stops its own replica, and opens the backup with a state from {@link Builder#eachGroup}. If that fails, the replica
      * restarts, and the group is unchanged. Otherwise each host moves its replica to {@code replaced/group-NAME/latest} in its data directory.
+     *
+     * <p>That first opening, the trial, does not call {@code onStart}. The restored
+     * replica starts with the trial's {@code GroupSetup} and its state in memory, so both may hold an exclusive resource. A
+     * {@code DiskState} is closed and opened again. If no replica gets the trial's state, Balsa closes it, provided that it is
+     * {@code AutoCloseable}.
+     *
+     * <p>If a former host is replaced, drained or
+     * abandoned before its new replica votes, its new disk or the host with the fewest replicas takes its place. One that had left
+     * before the restore gets no substitute. To accept a smaller number of voters, call {@code recover} on the leader while no
+     * client writes.
      *
      * @param backup a backup of any group, or such a directory, to undo a restore. Unencrypted, or encrypted with a key of this host
      * @return completes when the restored replica runs. The timeout does not cover the unpacking. After a timeout, which is an {@link

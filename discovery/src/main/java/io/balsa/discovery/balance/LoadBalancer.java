@@ -28,6 +28,10 @@ import java.util.function.LongSupplier;
  *
  * <p>While the registry can't be reached or refuses the watch, the last known instances are used. Thread-safe. Use one object for
  * each service and process, because each balancer counts only its own open and failed calls.
+ *
+ * <p>A change to one instance takes effect immediately, at a cost that does not grow with their number. From 256 instances on,
+ * a new one first gets its share of the calls at random. The exact order, slow start and zone balance catch up within 2 ms per
+ * instance.
  */
 public final class LoadBalancer implements AutoCloseable {
     /** The timer of all balancers in this process. Its thread ends when it is idle. */

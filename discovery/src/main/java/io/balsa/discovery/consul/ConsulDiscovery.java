@@ -46,6 +46,15 @@ import org.kiwiproject.consul.Consul;
  * <p>With access control, the client's token needs {@code service:write} to register, and {@code service:read} and
  * {@code node:read} to find instances. A change without permission fails at once, but a read without permission returns empty
  * lists.
+ *
+ * <p>Consul has no conditional removal, so a process that exits can remove a concurrent registration of the same id at its
+ * agent, until the next heartbeat.
+ *
+ * <p>Consul ignores case in names. {@code ConsulDiscovery} still keeps {@code Billing} and {@code billing} apart, but rejects a
+ * second instance at the same agent that differs only in case.
+ *
+ * <p>With {@code discard_check_output}, Consul agents do not say why a check is critical. An instance that reported itself
+ * unhealthy then stays listed as unhealthy for a day after it has exited.
  */
 public final class ConsulDiscovery {
     private static final int IDLE_CONNECTIONS = 32;

@@ -27,6 +27,10 @@ import java.util.function.Supplier;
  *
  * <p>Instances at link-local addresses are not checked, nor at loopback addresses, unless the node itself listens at one. For
  * them, only their own reports count.
+ *
+ * <p>Wildcard, multicast and cloud metadata addresses are not checked either. At most 256 checks run concurrently, and 2,000
+ * start per second. They take about 1 KB per instance, and at most 1/16 of the heap. An instance beyond that is checked once it
+ * changes while there is capacity.
  */
 public final class HealthChecker implements AutoCloseable {
     private static final Log LOG = Log.of(HealthChecker.class);

@@ -42,6 +42,8 @@ import io.lettuce.core.cluster.RedisClusterClient;
  * While its memory is full, it refuses heartbeats, so nothing expires, and lists may be refused; watches keep their last state.
  *
  * <p>Use one object for each process and registry.
+ *
+ * <p>It follows Sentinel's failovers as the Redis locks do.
  */
 public final class RedisDiscovery {
     private RedisDiscovery() {}

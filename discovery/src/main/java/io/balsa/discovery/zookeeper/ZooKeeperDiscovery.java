@@ -32,6 +32,8 @@ import org.apache.curator.framework.CuratorFramework;
  * metadata are in a field of the JSON that readers since Curator 4.0 skip; see {@link ZooKeeperDiscoveryOptions#springPayload}.
  *
  * <p>Needs {@code org.apache.curator:curator-framework} and {@code org.apache.zookeeper:zookeeper}.
+ *
+ * <p>An instance that Curator or Spring Cloud has disabled is unhealthy and has weight 0, so it never gets calls.
  */
 public final class ZooKeeperDiscovery {
     private ZooKeeperDiscovery() {}

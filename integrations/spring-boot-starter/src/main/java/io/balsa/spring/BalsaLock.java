@@ -38,6 +38,14 @@ import java.lang.annotation.Target;
  *   <li>Like each annotation of Spring, it counts for calls from other beans. A call from the same object takes no lock: a warning at
  *       the start names such calls. Private, static and final methods end the start with an error.
  * </ul>
+ *
+ * <p>Within one reactive transaction, make calls for the same key sequentially, as with {@code concatMap}. A concurrent call
+ * waits for the lock that the transaction holds, and times out.
+ *
+ * <p>Publishers keep their Reactor context, and other types with a reactive adapter work like {@code Flux}. A method that
+ * returns a future also gets the caller's locale and request attributes, and with {@code io.micrometer:context-propagation}
+ * every registered thread-local. With {@code balsa.advice.futures-on-calling-thread=true}, it waits and runs on the calling
+ * thread.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -47,6 +47,10 @@ import org.kiwiproject.consul.Consul;
  *
  * <p>Waiters need no thread each. In each process, the first waiter of a lock has a blocking query at Consul. Beyond
  * {@value ConsulWatch#OWN_QUERIES} locks, the others share one query. Waits continue through a restart of the servers.
+ *
+ * <p>Consul invalidates a session when its agent leaves the cluster. With your own client it also does so when the agent fails,
+ * because that client can't omit the node's health check. The session of a failed or cancelled acquisition is destroyed in the
+ * background; if the ACLs deny that, it lasts until it expires.
  */
 public final class ConsulLock {
     private ConsulLock() {}

@@ -25,6 +25,8 @@ import java.util.OptionalLong;
  * <p>Only one thread at a time uses the fence; others wait. That includes other processes, and other machines on a shared file
  * system with working locks and renames. Within a process, only one class loader may load this class.
  *
+ * <p>File permissions are preserved. A crash during an {@code append} may leave some of the new bytes.
+ *
  * <p>Thread-safe. Methods block for the disk and for other users of the fence. An interrupted thread gets an {@link IOException}
  * and stays interrupted. A write that it has made is complete.
  */

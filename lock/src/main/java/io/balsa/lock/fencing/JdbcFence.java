@@ -79,6 +79,13 @@ public final class JdbcFence {
      * Returns a fence with or without the termination of frozen holders on PostgreSQL, which is on by default. A guard terminates the connection
      * of a holder with an older token that stays idle for 5 s of its wait, or for half of the {@linkplain #withLockWait lock wait} (2 to 30 s).
      *
+     * <p>A transaction is idle while the server waits for its client, also in the middle of a result or a {@code COPY}. The error
+     * for a holder that can't be terminated needs access to {@code pg_locks}, and other long transactions that write to the table
+     * delay it.
+     *
+     * <p>A guard takes two more statements, and publishes its token as two advisory locks. Only the first 16 guards of a
+     * transaction do that. For other cases, set {@code idle_in_transaction_session_timeout}.
+     *
      * @param enabled with false, this fence terminates no transaction, and no other fence terminates those that it guards
      */
     public JdbcFence withTermination(boolean enabled) {

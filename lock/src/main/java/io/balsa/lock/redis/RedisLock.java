@@ -44,6 +44,16 @@ import java.util.Set;
  * </ul>
  *
  * <p>Use one object for each process and server.
+ *
+ * <p>A held lock is the key {@code balsa:lock:NAME}, with the value {@code holder/random:token}. Tokens come from the counter
+ * {@code balsa:token}, and releases are published on {@code balsa:released:NAME}; without access to that channel, waiters poll.
+ * Behind a sharding proxy, a prefix such as {@code {locks}:} keeps all keys together. A TTL is at most 3,650 days.
+ *
+ * <p>Retries are idempotent. Transient errors, such as {@code LOADING}, are retried until the request timeout. A release that
+ * the ACLs deny is not, so the lock lasts for its TTL.
+ *
+ * <p>After a {@code FAILOVER}, {@code isLocked} reads from the demoted master and lags with its replication, until the client's
+ * next write finds the new master.
  */
 public final class RedisLock {
     private static final int FEWEST_SERVERS = 3;

@@ -31,6 +31,28 @@ import org.apache.curator.framework.CuratorFramework;
  *   <li>A paused holder may not notice in time that it lost the lock. Send the token to the protected resource.
  *   <li>Tokens start again if the ensemble loses its data.
  * </ul>
+ *
+ * <p>While it holds or awaits locks, the client confirms its session eight times per session timeout with an empty transaction.
+ * A read would not do, because a server that is cut off from its leader keeps serving reads. A lease outlives a confirmation by
+ * about three quarters of the session timeout.
+ *
+ * <p>Pauses at the very start of a session are less well covered. Until the second confirmation, the calculation relies on the
+ * ZooKeeper client's heartbeat, every third of the timeout.
+ *
+ * <p>Confirmations queue behind the session's other requests. A burst that occupies the servers for about a third of the
+ * session timeout can cost its leases.
+ *
+ * <p>{@code isLocked} and {@code describe} see every change that was acknowledged before the call. Each first commits an empty
+ * transaction, because a read after ZooKeeper's {@code sync} can be stale.
+ *
+ * <p>If another client deletes the holder's znode, the lease is lost at the first renewal after the holder's server has applied
+ * the deletion.
+ *
+ * <p>While ACLs deny a deletion, the znode stays and blocks its queue; the client keeps retrying. A waiter that may no longer
+ * read the queue or its predecessor fails or times out.
+ *
+ * <p>Sequence numbers overflow after about two billion consecutive acquisitions of one lock. Requests are rejected a million
+ * before that, until the lock has been free for about a minute and the servers have deleted its container node.
  */
 public final class ZooKeeperLock {
     private ZooKeeperLock() {}

@@ -59,7 +59,7 @@ class EmbeddedNodeKeysTest {
         }
     }
 
-    /** By the rule of spring-boot.md. The list of nodes is a map of addresses. */
+    /** By the rule of spring-reference.md. The list of nodes is a map of addresses. */
     private static String propertyOf(ConfigKey key) {
         return key.path()
                 .replace("nodes[].role", "workers")

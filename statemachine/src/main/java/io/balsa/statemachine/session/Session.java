@@ -59,6 +59,15 @@ import java.util.function.UnaryOperator;
  *
  * <p>Durations of many years, up to the longest possible, mean "forever".
  *
+ * <p>A lock request that waits holds up no later command. Other calls may come between the commands of a call that takes
+ * several, such as {@code transact}, {@code deletePrefix}, or a deregistration by index during an update of its instance. A
+ * write to a key that a two-phase commit has locked waits: if it is asynchronous, later commands wait too, and if it is
+ * blocking, other threads' calls overtake it.
+ *
+ * <p>A list that is too large for the heap is dropped, and its call or watch fails with {@code InvalidRequestException}. If it
+ * took less than an eighth of the heap, the call throws {@code NotAppliedException}, and a watch retries. Read a large range
+ * with {@code page}, and follow it with {@code watchFrom}.
+ *
  * <p>Thread-safe.
  */
 public interface Session extends TransactionClient, AutoCloseable {

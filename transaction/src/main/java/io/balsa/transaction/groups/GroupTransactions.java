@@ -46,6 +46,15 @@ import java.util.random.RandomGenerator;
  * Finisher#OVERDUE_SECONDS} s. Until then, others can't write its keys. Servers do the same if their configuration names the other clusters.
  *
  * <p>The names of the groups are the application's own. Thread-safe.
+ *
+ * <p>A {@code get} can't follow a change of the same name. Keys with a TTL do not expire while locked. In groups of one
+ * process, and in clusters with members of an earlier version, only one participant may name existing keys with a TTL.
+ *
+ * <p>All members of all clusters need a version with transactions. Older clients that hit a locked key report an unknown
+ * outcome.
+ *
+ * <p>A list or count waits until no key in its range is about to change, and may throw {@code LockedException} under constant
+ * writes. Read with {@code LOCAL} then, or {@code get} the keys in a cross-cluster transaction.
  */
 public final class GroupTransactions implements AutoCloseable {
     private static final Backoff BACKOFF = Backoff.ofMillis(2, 500);

@@ -35,6 +35,25 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <p>Exceptions of the cluster are those of {@link Session}. Thread-safe.
+ *
+ * <p>Steps run on a pool of 16 threads by default, and may block. A thread that is still in its step 500 ms after an interrupt
+ * is abandoned and replaced. From 128 such threads on, a retry fails without running while an earlier attempt with the same key
+ * hangs. A process also hands its sagas over if its executor starts no step for {@code takeOverAfter} (at least 2 s) while none
+ * is in flight.
+ *
+ * <p>An attempt that dies with its process counts as failed, even a first one that was still waiting for a thread. Closing
+ * costs no attempt, and neither does a crash during a backoff.
+ *
+ * <p>A single crash never exhausts a step, even in its last attempt. Steps that have seen a crash run one at a time before
+ * another crash can exhaust them, so healthy sagas do not fail along with the poison one.
+ *
+ * <p>The saga's {@code timeout} limits the time until its first final step, by the processes' clocks. It cuts a backoff short,
+ * and interrupts a step in flight.
+ *
+ * <p>A running saga takes two keys, and a finished one a single key for {@code keepFor}, up to the maximum TTL. An operator's
+ * command or a handover also writes {@code saga/NAME/signal} for a minute.
+ *
+ * <p>The start, each step and each takeover take one log entry. A retry takes two more.
  */
 public final class Sagas implements AutoCloseable {
     /** The limit of the input in UTF-8. */

@@ -53,6 +53,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * all tests with the same configuration. The {@link TestClient} of the application is a bean too, and may be a parameter.
  * An application that a test starts itself with {@code SpringApplication} is redirected too, unless it is given {@code
  * --balsa.testing.redirect=false}.
+ *
+ * <p>A Spring application is reconnected after each test, and keeps the locks that it still holds. After it was killed, the
+ * next test gets a new context. An application is not redirected if it starts in a static initializer, in another JUnit
+ * extension, on a {@code ForkJoinPool}, or on a thread that existed before the method. {@code --balsa.nodes=} with the
+ * addresses of another {@code TestCluster} selects that cluster.
  */
 @Target({ElementType.TYPE, ElementType.FIELD})
 @Retention(RetentionPolicy.RUNTIME)

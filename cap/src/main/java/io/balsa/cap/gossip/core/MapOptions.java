@@ -5,6 +5,15 @@ import java.util.Objects;
 /**
  * How a map is spread.
  *
+ * <p>The options must be the same on all nodes. A member that returns after a removal was forgotten keeps what it wrote
+ * meanwhile, even if the removal was later. Tombstones take at most a quarter of a map's limit.
+ *
+ * <p>A node whose clock is more than a minute off from most others follows theirs, and they log its name. So a wrong clock
+ * dates a write at most two minutes into the future. With two nodes, the earlier clock counts.
+ *
+ * <p>A node that restarts repeatedly leaves no metadata behind. After 256 restarts while another member is down, its earlier
+ * runs are closed without that member, and a write of those runs that only that member has is lost.
+ *
  * @param strategy the same on all nodes
  * @param synchronization what nodes send each other
  * @param intervalMillis how often a node compares what it has seen with the others

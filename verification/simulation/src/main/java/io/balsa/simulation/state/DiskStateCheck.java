@@ -23,6 +23,13 @@ import java.util.random.RandomGenerator;
  * apply} before each call in the store's own code. For that, the check attaches a Java agent to its JVM. It misses a crash within one call to a library,
  * between two writes of another thread, and a write that {@code sync} leaves in the operating system's cache.
  *
+ * <p>It also misses a crash outside {@code apply}, races with reads, writes that stay in the store's buffers until after
+ * {@code apply}, and two writes inside a callback of a JDK type. Each call pauses at most twice per batch, so later iterations
+ * of a loop are not checked.
+ *
+ * <p>From Java 21 on, {@code -XX:+EnableDynamicAgentLoading} silences the JVM's warning about the agent. If it can't attach,
+ * the check logs a warning, and pauses only between commands.
+ *
  * @param <S> the type of the store
  */
 public final class DiskStateCheck<S extends DiskState> {

@@ -8,6 +8,7 @@ import io.balsa.raft.health.Activities;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Divergence;
+import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.ClientRequest;
@@ -118,6 +119,11 @@ final class GroupAssembly<M> {
         leaders.beginToClose();
     }
 
+    /** See {@link LeaderListeners#onMembersApplied}. */
+    void onMembersApplied(Runnable listener) {
+        leaders.onMembersApplied(listener);
+    }
+
     /** The members as of the last applied entry. */
     Configuration appliedMembers() {
         return leaders.appliedMembers();
@@ -139,11 +145,12 @@ final class GroupAssembly<M> {
      * Starts to serve the group.
      *
      * @param node a node that is already started
+     * @param heartbeats empty if the group never sleeps
      * @param hosting adds the requests that a host of many groups serves
      * @param close closes everything
      */
     RaftGroup<M> begin(
-            RaftNode node, RaftOptions options, GroupPeers peers, UnaryOperator<RaftService> hosting, Runnable close) {
+            RaftNode node, RaftOptions options, GroupPeers peers, Optional<HostHeartbeats.Replica> heartbeats, UnaryOperator<RaftService> hosting, Runnable close) {
         if (machine.allowsConcurrentReads()) {
             reads.runOn(
                     parts.keep(
@@ -157,7 +164,9 @@ final class GroupAssembly<M> {
                                     options.maxPendingReads())),
                     port.timer());
         }
-        parts.keep("handover", peers.priorities().add(group, node, options.electionPriority()));
+        parts.keep("handover", peers.priorities().add(group, node, options.electionPriority(), heartbeats));
+        // The group may have fallen asleep while its members computed their digests.
+        heartbeats.ifPresent(sleeper -> verified.onDivergence(sleeper::disturb));
         peers.transports().excludeEarlierVersions(group, replica.sessions()::isUsed);
         SessionSupport support = new SessionSupport(replica.sessions(), node, peers.transports());
         Verifier verifier = parts.keep(

@@ -519,8 +519,9 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
             checkNotAlone(group);
         }
+        Optional<HostHeartbeats.Replica> sleeper = Optional.of(heartbeats.replica(wireName));
         UnaryOperator<TaskRunner> hosting =
-                tasks -> new Hosting(tasks, group, Optional.of(heartbeats.replica(wireName)), hardStateThreads);
+                tasks -> new Hosting(tasks, group, sleeper, hardStateThreads);
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(wireName, id, builder -> assembly.describe(
                         describeMembers(builder, group, entry, storage), options, hosting)
@@ -539,6 +540,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 node,
                 options,
                 peers,
+                sleeper,
                 service -> new ReplicaService(
                         service,
                         () -> driver.catalog.definitionOf(group, assembly.appliedMembers()),
@@ -552,6 +554,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         failures.remove(group);
         member.start.complete(Optional.of(
                 new Started(started, node, assembly, replica.state().get().getClass())));
+        assembly.onMembersApplied(driver.catalog::membersApplied);
+        driver.catalog.membersApplied();
         return started;
     }
 

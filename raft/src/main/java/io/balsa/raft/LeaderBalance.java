@@ -6,7 +6,6 @@ import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +46,7 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
         if (isClosed) {
             return;
         }
-        List<LeaderPriorities.Member> led = priorities.leaders();
+        priorities.takeCensus();
         // Each announcement is used once, since the next one reflects the transfers of this round.
         Map<NodeId, Integer> counts = new HashMap<>(announced);
         announced.clear();
@@ -55,11 +54,13 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
             announce(WANTS_NONE);
             return;
         }
-        int own = led.size();
-        for (LeaderPriorities.Member group : led) {
+        int led = priorities.leaders().size();
+        int own = led;
+        for (LeaderPriorities.Member group : priorities.leaders()) {
             int limit = own - Math.max(2, own / TOLERANCE);
-            if (led.size() - own < MAX_TRANSFERS_PER_ROUND
-                    && counts.values().stream().anyMatch(count -> count <= limit)) {
+            if (led - own >= MAX_TRANSFERS_PER_ROUND || counts.values().stream().allMatch(count -> count > limit)) {
+                break;
+            }
                 Optional<NodeId> successor = group.equalVoters()
                         .filter(voter -> counts.getOrDefault(Incarnation.hostOf(voter), Integer.MAX_VALUE) <= limit)
                         .min(Comparator.comparing(voter -> counts.get(Incarnation.hostOf(voter))));
@@ -67,7 +68,6 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
                     group.handOverTo(successor.get());
                     counts.merge(Incarnation.hostOf(successor.get()), 1, Integer::sum);
                     own--;
-                }
             }
         }
         announce(priorities.hasSickLog() ? WANTS_NONE : own);

@@ -61,6 +61,8 @@ final class LeaderListeners implements RoleListener {
     private volatile AppliedTerm applied = new AppliedTerm(0, 0);
     private volatile Configuration appliedMembers = Configuration.EMPTY;
 
+    private volatile Runnable onMembersApplied = () -> {};
+
     private record AppliedTerm(long term, long firstIndex) {}
 
     /** @param failedStarts gets a finding if a listener fails to start, and none when that leadership is over */
@@ -151,7 +153,13 @@ final class LeaderListeners implements RoleListener {
     /** See {@link io.balsa.raft.hosted.HostedMachine#onMembers}. */
     void membersApplied(Configuration now) {
         appliedMembers = now;
+        onMembersApplied.run();
         later(this::updateMembers);
+    }
+
+    /** Sets a listener that runs on the thread that applies entries, where the application's listeners can't delay it. It must not block. */
+    void onMembersApplied(Runnable listener) {
+        onMembersApplied = listener;
     }
 
     Configuration appliedMembers() {

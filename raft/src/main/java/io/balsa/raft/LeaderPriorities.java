@@ -4,6 +4,8 @@ import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.core.MemberProgress;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.Part;
+import io.balsa.raft.hosted.AwakeChecks;
+import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
@@ -14,6 +16,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,13 @@ final class LeaderPriorities implements MemberMessages.Receiver {
     private final RaftOptions options;
     private final Map<NodeId, Integer> priorities = new ConcurrentHashMap<>();
     private final Map<String, Member> groups = new ConcurrentHashMap<>();
+    private final AwakeChecks claims = new AwakeChecks();
+    private final AwakeChecks census = new AwakeChecks();
+
+    // As of the last census, by group.
+    private final Map<String, Member> led = new ConcurrentHashMap<>();
+    private final Map<String, Member> leaderless = new ConcurrentHashMap<>();
+    private final Map<String, Member> withSickLog = new ConcurrentHashMap<>();
 
     private LeaderPriorities(MemberMessages messages, RaftOptions options) {
         this.messages = messages;
@@ -53,39 +63,39 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         return priorities;
     }
 
-    /** @param priority in this group; it may differ from the host's */
-    Member add(String group, RaftNode node, int priority) {
-        Member member = new Member(group, node, priority);
+    /**
+     * @param priority in this group; it may differ from the host's
+     * @param heartbeats empty if the group never sleeps
+     */
+    Member add(String group, RaftNode node, int priority, Optional<HostHeartbeats.Replica> heartbeats) {
+        Member member = new Member(group, node, priority, heartbeats);
         groups.put(group, member);
         return member;
     }
 
     /** Called once a second. */
     void claimPreferred() {
-        groups.values().forEach(Member::claimIfPreferred);
+        claims.run();
     }
 
-    /** The groups that this host leads. */
-    List<Member> leaders() {
-        return groups.values().stream()
-                .filter(member -> member.node.leader().map(LeaderHint::id).equals(Optional.of(member.node.id())))
-                .toList();
+    /** Updates what the next three methods return. */
+    void takeCensus() {
+        census.run();
+    }
+
+    /** A view of the groups that this host leads. */
+    Collection<Member> leaders() {
+        return led.values();
     }
 
     /** The percentage of this host's groups that know no leader. */
     long leaderlessPercent() {
-        return 100
-                * groups.values().stream()
-                        .filter(member -> member.node.leader().isEmpty())
-                        .count()
-                / Math.max(1, groups.size());
+        return 100L * leaderless.size() / Math.max(1, groups.size());
     }
 
     /** Whether a group finds fault with this host's log, which its idle groups share without noticing. */
     boolean hasSickLog() {
-        return groups.values().stream()
-                .flatMap(member -> member.node.health().findingsOf(member.node.id()).stream())
-                .anyMatch(Part.LOG::isNamedBy);
+        return !withSickLog.isEmpty();
     }
 
     /** An earlier version announces none, and counts with the default. */
@@ -116,12 +126,14 @@ final class LeaderPriorities implements MemberMessages.Receiver {
     public void received(NodeId from, byte[] bytes) {
         if (bytes.length == 1) {
             priorities.put(Incarnation.hostOf(from), (int) bytes[0]);
+            claims.resumeAll();
         } else if (bytes.length > 1) {
             Member member = groups.get(new String(bytes, 1, bytes.length - 1, StandardCharsets.US_ASCII));
             if (member != null && bytes[0] > member.priority) {
                 member.claimedBy(from);
             } else if (member != null && bytes[0] < member.priority) {
                 member.lowerHost = Optional.of(Incarnation.hostOf(from));
+                member.claimCheck.resume();
             }
         }
     }
@@ -131,6 +143,8 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         private final String group;
         private final RaftNode node;
         private final int priority;
+        private final AwakeChecks.Check claimCheck;
+        private final AwakeChecks.Check censusCheck;
         private volatile long retryNanos = System.nanoTime();
         private volatile boolean isClosed;
 
@@ -140,31 +154,57 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         /** The commit index at the last call of {@link #claimIfPreferred}. */
         private long commitIndex = Long.MAX_VALUE;
 
-        private Member(String group, RaftNode node, int priority) {
+        private Member(String group, RaftNode node, int priority, Optional<HostHeartbeats.Replica> heartbeats) {
             this.priority = priority;
             this.group = group;
             this.node = node;
+            this.claimCheck = claims.add(heartbeats, this::claimIfPreferred);
+            this.censusCheck = census.add(heartbeats, this::count);
         }
 
-        /** Claims the leadership from a leader of lower priority, if the state has applied what was committed at the last call. */
-        private void claimIfPreferred() {
-            if (priority < options.electionPriority()) {
+        /** Returns whether its log is sick, which may end while the group sleeps. */
+        private synchronized boolean count() {
+            Optional<NodeId> leader = node.leader().map(LeaderHint::id);
+            boolean isSick = node.health().findingsOf(node.id()).stream().anyMatch(Part.LOG::isNamedBy);
+            countIn(led, leader.equals(Optional.of(node.id())));
+            countIn(leaderless, leader.isEmpty());
+            countIn(withSickLog, isSick);
+            return isSick;
+        }
+
+        private void countIn(Map<String, Member> members, boolean belongs) {
+            if (belongs && !isClosed) {
+                members.put(group, this);
+            } else {
+                members.remove(group, this);
+            }
+        }
+
+        /**
+         * Claims the leadership from a leader of lower priority, if the state has applied what was committed at the last call.
+         *
+         * @return whether this member offers or wants the leadership
+         */
+        private boolean claimIfPreferred() {
+            Optional<NodeId> current = node.leader().map(LeaderHint::id);
+            boolean offers = priority < options.electionPriority() && current.equals(Optional.of(node.id()));
+            if (offers) {
                 // The followers know only the host's priority.
                 successors().forEach(voter -> send(voter.id(), priority, group));
             }
-            Optional<NodeId> leader = node.leader()
-                    .map(LeaderHint::id)
+            Optional<NodeId> leader = current
                     .filter(id -> !id.equals(node.id()))
                     .filter(id -> priorityOf(id) < priority || lowerHost.equals(Optional.of(Incarnation.hostOf(id))));
             if (leader.isEmpty() || isClosed) {
                 commitIndex = Long.MAX_VALUE;
-                return;
+                return offers;
             }
             NodeStatus status = node.status();
             if (status.lastApplied() >= commitIndex) {
                 send(leader.get(), priority, group);
             }
             commitIndex = status.commitIndex();
+            return true;
         }
 
         private void claimedBy(NodeId host) {
@@ -222,6 +262,9 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         public void close() {
             isClosed = true;
             groups.remove(group, this);
+            claimCheck.cancel();
+            censusCheck.cancel();
+            count();
             List<MemberProgress> voters = successors()
                     .filter(voter ->
                             node.health().findingsOf(voter.id()).stream().noneMatch(Health.Finding::isProblem))

@@ -9,6 +9,7 @@ import io.balsa.raft.port.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -59,10 +60,12 @@ class LeaderBalanceTest extends GroupFixture {
         try (LeaderBalance balance = new LeaderBalance(messages, groups)) {
             balance.connected(NodeId.of("n2"));
             for (int leaders : List.of(0, 10, 10, 18, 19, 20)) {
+List<LeaderPriorities.Member> members = new ArrayList<>();
                 for (int i = 0; i < 20; i++) {
-                    groups.add("g" + i, i < leaders ? leader : leaderless, RaftOptions.DEFAULT.electionPriority());
+                    members.add(groups.add("g" + i, i < leaders ? leader : leaderless, RaftOptions.DEFAULT.electionPriority(), Optional.empty()));
                 }
                 balance.round();
+members.forEach(LeaderPriorities.Member::close);
             }
             assertThat(announced).containsExactly(WANTS_NONE, WANTS_NONE, 10, WANTS_NONE, 19, 20);
         }

@@ -1,6 +1,8 @@
 package io.balsa.raft.catalog;
 
 import io.balsa.raft.core.NodeId;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -28,10 +30,12 @@ record CatalogMessage(
         Map<NodeId, Long> learners,
         OptionalLong roster) {
     private static final int MAX_ENTRY_BYTES = 2 << 20;
+    private static final int BUFFER_BYTES = 512;
 
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream output = new DataOutputStream(new DeflaterOutputStream(bytes))) {
+        // Buffered, or each byte would be a call of native code.
+        try (DataOutputStream output = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes), BUFFER_BYTES))) {
             output.writeUTF(group);
             output.writeBoolean(wantsResponse);
             output.writeLong(lastIndex);
@@ -52,7 +56,7 @@ record CatalogMessage(
 
     /** @throws IllegalArgumentException if the bytes are malformed, or of a later version */
     static CatalogMessage decode(byte[] bytes) {
-        try (DataInputStream input = new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)))) {
+        try (DataInputStream input = new DataInputStream(new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)), BUFFER_BYTES))) {
             // Validated, since it becomes part of a file name.
             String group = NodeId.of(input.readUTF()).value();
             boolean wantsResponse = input.readBoolean();

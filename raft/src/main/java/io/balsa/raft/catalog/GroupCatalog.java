@@ -46,6 +46,9 @@ public final class GroupCatalog {
     /** Changed with the lock held. That is also held during a sync, so what is saved can be read without it. */
     private final Map<String, Name> names = new ConcurrentSkipListMap<>();
 
+    /** False while all names are {@linkplain Name#settled settled}, so that a tick visits none. */
+    private volatile boolean needsScan = true;
+
     private long ticks;
     private Set<NodeId> lastPeers = Set.of();
 
@@ -92,7 +95,10 @@ public final class GroupCatalog {
     }
 
     Name name(String group) {
-        return names.computeIfAbsent(group, Name::new);
+        Name name = names.computeIfAbsent(group, Name::new);
+        // The caller may change it.
+        needsScan = true;
+        return name;
     }
 
     Collection<Name> names() {
@@ -346,6 +352,7 @@ public final class GroupCatalog {
             name.heard.clear();
             name.settled = null;
         }
+        needsScan = true;
         retrySoon();
     }
 
@@ -354,6 +361,11 @@ public final class GroupCatalog {
         return names().stream()
                 .allMatch(name -> name.heard.containsKey(peer)
                         && name.heard.get(peer).incarnation().isSameGroup(name.known));
+    }
+
+    /** The host calls this after a replica has started, and after it has applied other members. Does not block. */
+    public void membersApplied() {
+        needsScan = true;
     }
 
     /** Notes what the replicas have applied, and retries what has not succeeded. */
@@ -369,10 +381,17 @@ public final class GroupCatalog {
         if (retries) {
             hosts.round(peers);
         }
+        if (hasSamePeers && !needsScan) {
+            return;
+        }
+        if (retries) {
+            needsScan = false;
+        }
         for (Name name : names()) {
             if (name.settled == name.known && hasSamePeers && !(retries && hasOtherMembers(name))) {
                 continue;
             }
+            needsScan = true;
             if (name.saved.replica().isPresent() && name.known.isSameGroup(name.saved.incarnation())) {
                 host.running(name.group).ifPresent(replica -> observe(name, replica));
             }
@@ -427,6 +446,7 @@ public final class GroupCatalog {
 
     /** Takes each step that is due. */
     void advance(Name name) {
+        needsScan = true;
         name.settled = null;
         if (name.isForgotten
                 && !isQuorum(name.heard.keySet())

@@ -179,6 +179,9 @@ public record Incarnation(
 
     /** Combines this with what another host knows. */
     Incarnation merge(Incarnation other) {
+        if (equals(other)) {
+            return this;
+        }
         if (number != other.number) {
             return number > other.number ? this : other;
         }

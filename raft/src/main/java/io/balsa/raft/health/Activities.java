@@ -15,6 +15,7 @@ public final class Activities {
     private final List<Call> calls = new ArrayList<>();
 
     private final ValidatorProbe probe = new ValidatorProbe();
+    private Runnable onBegin = () -> {};
     private long nowNanos;
     private long validatingNanos;
     private volatile Optional<Health.Finding> failure = Optional.empty();
@@ -51,7 +52,13 @@ public final class Activities {
     public synchronized Call begin(Part part, boolean blocksCommands) {
         Call call = new Call(part, blocksCommands);
         calls.add(call);
+        onBegin.run();
         return call;
+    }
+
+    /** Sets the listener that is called whenever a call begins. It must not block. */
+    public synchronized void onBegin(Runnable listener) {
+        onBegin = listener;
     }
 
     /** Runs an action as a call. */

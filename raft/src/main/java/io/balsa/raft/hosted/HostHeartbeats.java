@@ -1,11 +1,13 @@
 package io.balsa.raft.hosted;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.Activities;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
+import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
@@ -58,6 +61,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
     private Set<NodeId> tooOld = Set.of();
     private long intervalNanos = MAX_INTERVAL_NANOS;
     private volatile long sentNanos;
+    private final HostWatch health = new HostWatch(() -> sentNanos);
 
     /** The time up to {@link #sentNanos}, without pauses. */
     private long listenedNanos;
@@ -247,6 +251,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
         private final long groupHash;
         private final List<NodeId> partners = new ArrayList<>();
         private final List<NodeId> absent = new ArrayList<>();
+        private volatile Runnable onChange = () -> {};
         private Signal driver = () -> {};
         private long timeoutNanos;
         private long claim;
@@ -270,12 +275,31 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
             wakeup.signal();
         }
 
+        /**
+         * Like {@link TaskRunner#watch}, but suspends the check while this replica sleeps and no call begins. From any thread.
+         *
+         * @param check returns whether it must run again even then
+         */
+        public Runnable watchHealth(TaskRunner runner, Activities activities, LongPredicate check) {
+            return health.add(this, runner, activities, check);
+        }
+
+        /** Adds a listener that is called after each sleep, even if the next one begins at once. It must not block. From any thread. */
+        synchronized void onChange(Runnable listener) {
+            Runnable earlier = onChange;
+            onChange = () -> {
+                earlier.run();
+                listener.run();
+            };
+        }
+
         /** Voids the claim. From any thread, so that the partners wake up even if the driver hangs. */
         public void disturb() {
             if (!isDisturbed) {
                 isDisturbed = true;
                 if (hasClaim) {
                     hasChanged = true;
+                    onChange.run();
                 }
             }
         }
@@ -319,6 +343,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
                 heardNanos = listeningNanos(clock.nanoTime());
                 silentNanos = 0;
                 isAsleep = maySleep && !isClosed && isVouchedFor(heardNanos);
+                onChange.run();
                 return isAsleep;
             }
         }
@@ -334,6 +359,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
                 hasClaim = false;
                 hasChanged = true;
                 isAsleep = false;
+                onChange.run();
             }
         }
 
@@ -377,6 +403,7 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
             silentNanos = Math.max(0, listenedNanos - heardNanos);
             if (isDisturbed || !isVouchedFor(listenedNanos)) {
                 isAsleep = false;
+                onChange.run();
                 driver.signal();
             }
         }

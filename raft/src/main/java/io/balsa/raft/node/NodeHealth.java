@@ -15,6 +15,7 @@ import io.balsa.raft.threads.TaskRunner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -22,9 +23,6 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class NodeHealth {
-    /** A host may have thousands of sleeping groups. A call that begins in one of them is noticed up to 750 ms later. */
-    private static final int SKIPPED_LOOKS_ASLEEP = 3;
-
     private final RaftDriver.Parts parts;
     private final RaftDriver driver;
     private final Admission admission;
@@ -34,7 +32,6 @@ final class NodeHealth {
 
     // Used by the watchdog only.
     private boolean hasRedirected;
-    private int skippableLooks;
 
     /** @param group see {@link FindingLog} */
     NodeHealth(RaftDriver.Parts parts, RaftDriver driver, Admission admission, String group) {
@@ -46,31 +43,31 @@ final class NodeHealth {
     }
 
     void start(TaskRunner runner, BooleanSupplier isRunning) {
-        stopLooks = runner.watch(elapsedNanos -> {
+        LongPredicate check = elapsedNanos -> {
             if (!isRunning.getAsBoolean()) {
                 close();
-            } else if (!parts.clock().isStopped()) {
-                look(elapsedNanos);
+                return true;
             }
-        });
+            return parts.clock().isStopped() || look(elapsedNanos);
+        };
+        stopLooks = parts.heartbeats()
+                .map(replica -> replica.watchHealth(runner, parts.applier().activities(), check))
+                .orElseGet(() -> runner.watch(check::test));
     }
 
     void close() {
         stopLooks.run();
     }
 
-    private void look(long elapsedNanos) {
+    /** Returns whether there is anything to watch even if the group sleeps. */
+    private boolean look(long elapsedNanos) {
         long hostPulse = parts.heartbeats().map(HostHeartbeats.Replica::pulse).orElse(0L);
         boolean hasRivals = driver.observed().configuration().voters().size() > 1;
         long blockedNanos = parts.watch().look(elapsedNanos, hostPulse, hasRivals);
-        if (hostPulse != 0 && blockedNanos == 0 && skippableLooks-- > 0) {
-            return;
-        }
         boolean hasCalls = parts.applier().activities().pass(elapsedNanos);
         vitals.blocked(blockedNanos);
         List<Health.Finding> findings = vitals.findings();
         log.update(findings, elapsedNanos);
-        skippableLooks = hasCalls || !findings.isEmpty() ? 0 : SKIPPED_LOOKS_ASLEEP;
         if (parts.watch().isDeposed() || !findings.stream().allMatch(Part.OUTPUT::isNamedBy)) {
             // A sleeping driver neither reports nor finds out whether it still leads.
             // A blocked output would wake all groups.
@@ -81,6 +78,7 @@ final class NodeHealth {
             admission.redirectReads(reason());
         }
         hasRedirected = redirects;
+        return hasCalls || blockedNanos > 0 || !findings.isEmpty();
     }
 
     /** Whether clients are better served by another member. */

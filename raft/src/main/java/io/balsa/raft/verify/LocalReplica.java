@@ -41,6 +41,7 @@ public final class LocalReplica implements Divergence.Source {
     private final Supplier<Optional<Verifiable>> state;
 
     private volatile Optional<Divergence> divergence;
+    private volatile Runnable onDivergence = () -> {};
     private volatile long savedRound;
 
     /** Null before the first round. */
@@ -85,6 +86,11 @@ public final class LocalReplica implements Divergence.Source {
     @Override
     public Optional<Divergence> divergence() {
         return divergence;
+    }
+
+    /** Sets the listener for a failed verification. It must not block. */
+    public void onDivergence(Runnable listener) {
+        onDivergence = listener;
     }
 
     /** Starts the digest if this is the awaited marker. Call it after each entry, on the thread that has applied it. */
@@ -174,6 +180,7 @@ public final class LocalReplica implements Divergence.Source {
             result.members().stream()
                     .filter(member -> member.id().equals(self))
                     .forEach(own -> judge(own, result.index()));
+            divergence.ifPresent(any -> onDivergence.run());
             WRITER.remove(write);
             write = new FutureTask<>(() -> save(round), null);
             WRITER.execute(write);

@@ -167,10 +167,12 @@ final class SimulatedHost {
         final String wireName;
         RaftNode node;
         private final String group;
+        private final GroupCatalog catalog;
         private Configuration applied = Configuration.EMPTY;
         private Receiver receiver;
 
-        Replica(String group, Incarnation incarnation) {
+        Replica(GroupCatalog catalog, String group, Incarnation incarnation) {
+            this.catalog = catalog;
             this.incarnation = incarnation;
             this.group = group;
             this.wireName = incarnation.wireName(group);
@@ -179,6 +181,7 @@ final class SimulatedHost {
         @Override
         public void onMembers(Configuration members) {
             applied = members;
+            catalog.membersApplied();
             cluster.invariants.onMembers(group, incarnation.number(), members);
         }
 
@@ -336,7 +339,7 @@ final class SimulatedHost {
                 failedStarts.add(group);
                 return false;
             }
-            Replica replica = new Replica(group, entry.incarnation());
+            Replica replica = new Replica(catalog, group, entry.incarnation());
             replica.node = RaftNode.builder(member)
                     .initialConfiguration(entry.initialMembers())
                     .log(own.log())
@@ -357,6 +360,7 @@ final class SimulatedHost {
                 throw world.fail("halt", owner + " of group " + group + " halts: " + cause, cause);
             });
             replicas.put(group, replica);
+            catalog.membersApplied();
             replica.node.start();
             return true;
         }

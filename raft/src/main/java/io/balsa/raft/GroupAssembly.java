@@ -150,7 +150,12 @@ final class GroupAssembly<M> {
      * @param close closes everything
      */
     RaftGroup<M> begin(
-            RaftNode node, RaftOptions options, GroupPeers peers, Optional<HostHeartbeats.Replica> heartbeats, UnaryOperator<RaftService> hosting, Runnable close) {
+            RaftNode node,
+            RaftOptions options,
+            GroupPeers peers,
+            Optional<HostHeartbeats.Replica> heartbeats,
+            UnaryOperator<RaftService> hosting,
+            Runnable close) {
         if (machine.allowsConcurrentReads()) {
             reads.runOn(
                     parts.keep(

@@ -56,6 +56,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -512,16 +513,17 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         OpenParts own = member.parts;
         NodeId id = entry.replica().orElseThrow();
         String wireName = entry.incarnation().wireName(group);
-        GroupAssembly<M> assembly = new GroupAssembly<>(description, id, directoryOf(group), port, group, replica, own);
-        NodeData.Storage storage = files.isPresent() ? openStorage(own, group, id) : new NodeMemory().storage();
-        StateKind kind = replica.kindIn(directoryOf(group));
-        directoryOf(group).ifPresent(directory -> kind.check(directory, storage.log(), storage.snapshots()));
+        Optional<Path> path = directoryOf(group);
+        GroupAssembly<M> assembly = new GroupAssembly<>(description, id, path, port, group, replica, own);
+        NodeData.Storage storage =
+                files.isPresent() ? openStorage(own, group, id, options.electionTimeout()) : new NodeMemory().storage();
+        StateKind kind = replica.kindIn(path);
+        path.ifPresent(directory -> kind.check(directory, storage.log(), storage.snapshots()));
         if (entry.usesMemberList() && storage.hardState().load().term() == 0) {
             checkNotAlone(group);
         }
         Optional<HostHeartbeats.Replica> sleeper = Optional.of(heartbeats.replica(wireName));
-        UnaryOperator<TaskRunner> hosting =
-                tasks -> new Hosting(tasks, group, sleeper, hardStateThreads);
+        UnaryOperator<TaskRunner> hosting = tasks -> new Hosting(tasks, group, sleeper, hardStateThreads);
         bootstraps.prepare(wireName, entry, storage);
         RaftNode node = host.start(wireName, id, builder -> assembly.describe(
                         describeMembers(builder, group, entry, storage), options, hosting)
@@ -534,7 +536,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         // The node closes its storage itself. It leaves the storage open if one of its threads is still writing.
         own.release(storage::owns);
         own.keep("node", () -> host.stop(wireName));
-        directoryOf(group).ifPresent(kind::recordIn);
+        path.ifPresent(kind::recordIn);
         own.keep("clients", () -> port.clients().end(group));
         RaftGroup<M> started = assembly.begin(
                 node,
@@ -600,7 +602,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         }
         try (OpenParts own = new OpenParts(description.nameOf(group))) {
             NodeData.Storage storage =
-                    openStorage(own, group, driver.catalog.replicaId(group).orElseThrow());
+                    openStorage(own, group, driver.catalog.replicaId(group).orElseThrow(), Duration.ZERO);
             List<LogEntry> changes = storage.log().configurations();
             return changes.isEmpty()
                     ? storage.snapshots()
@@ -627,7 +629,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     }
 
     /** Opens the storage of a group. If a later part can't be opened, the earlier ones are closed. */
-    private NodeData.Storage openStorage(OpenParts own, String group, NodeId id) {
+    private NodeData.Storage openStorage(OpenParts own, String group, NodeId id, Duration electionTimeout) {
         Path path = directoryOf(group).orElseThrow();
         SharedGroupLogs logs = files.orElseThrow().logs();
         if (!Files.exists(path) && logs.has(group)) {
@@ -635,7 +637,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                     + ". To give up the whole group and free its name, call delete(\"" + group + "\"). To keep it, "
                     + description.wayOut());
         }
-        DataDirectory directory = own.keep("data directory", DataDirectory.openOfGroup(path, settings.clusterId, id))
+        DataDirectory directory = own.keep(
+                        "data directory", DataDirectory.openOfGroup(path, settings.clusterId, id, electionTimeout))
                 .useKeys(settings.encryption);
         return new NodeData.Storage(
                 own.keep("log", directory.openLog(logs, group)),

@@ -61,13 +61,13 @@ final class LeaderBalance implements MemberMessages.Receiver, AutoCloseable {
             if (led - own >= MAX_TRANSFERS_PER_ROUND || counts.values().stream().allMatch(count -> count > limit)) {
                 break;
             }
-                Optional<NodeId> successor = group.equalVoters()
-                        .filter(voter -> counts.getOrDefault(Incarnation.hostOf(voter), Integer.MAX_VALUE) <= limit)
-                        .min(Comparator.comparing(voter -> counts.get(Incarnation.hostOf(voter))));
-                if (successor.isPresent()) {
-                    group.handOverTo(successor.get());
-                    counts.merge(Incarnation.hostOf(successor.get()), 1, Integer::sum);
-                    own--;
+            Optional<NodeId> successor = group.equalVoters()
+                    .filter(voter -> counts.getOrDefault(Incarnation.hostOf(voter), Integer.MAX_VALUE) <= limit)
+                    .min(Comparator.comparing(voter -> counts.get(Incarnation.hostOf(voter))));
+            if (successor.isPresent()) {
+                group.handOverTo(successor.get());
+                counts.merge(Incarnation.hostOf(successor.get()), 1, Integer::sum);
+                own--;
             }
         }
         announce(priorities.hasSickLog() ? WANTS_NONE : own);

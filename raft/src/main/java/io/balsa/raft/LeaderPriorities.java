@@ -46,8 +46,9 @@ final class LeaderPriorities implements MemberMessages.Receiver {
     private final Map<String, Member> groups = new ConcurrentHashMap<>();
     private final AwakeChecks claims = new AwakeChecks();
     private final AwakeChecks census = new AwakeChecks();
+    private final AwakeChecks logs = new AwakeChecks();
 
-    // As of the last census, by group.
+    // As of the last checks, by group.
     private final Map<String, Member> led = new ConcurrentHashMap<>();
     private final Map<String, Member> leaderless = new ConcurrentHashMap<>();
     private final Map<String, Member> withSickLog = new ConcurrentHashMap<>();
@@ -78,7 +79,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         claims.run();
     }
 
-    /** Updates what the next three methods return. */
+    /** Updates what {@link #leaders} and {@link #leaderlessPercent} return. */
     void takeCensus() {
         census.run();
     }
@@ -95,6 +96,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
 
     /** Whether a group finds fault with this host's log, which its idle groups share without noticing. */
     boolean hasSickLog() {
+        logs.run();
         return !withSickLog.isEmpty();
     }
 
@@ -144,7 +146,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         private final RaftNode node;
         private final int priority;
         private final AwakeChecks.Check claimCheck;
-        private final AwakeChecks.Check censusCheck;
+        private final List<AwakeChecks.Check> checks;
         private volatile long retryNanos = System.nanoTime();
         private volatile boolean isClosed;
 
@@ -159,20 +161,26 @@ final class LeaderPriorities implements MemberMessages.Receiver {
             this.group = group;
             this.node = node;
             this.claimCheck = claims.add(heartbeats, this::claimIfPreferred);
-            this.censusCheck = census.add(heartbeats, this::count);
+            this.checks = List.of(
+                    claimCheck, census.add(heartbeats, this::countLeader), logs.add(heartbeats, this::checkLog));
         }
 
-        /** Returns whether its log is sick, which may end while the group sleeps. */
-        private synchronized boolean count() {
+        /** Returns false, since a sleeping group keeps its leader. */
+        private boolean countLeader() {
             Optional<NodeId> leader = node.leader().map(LeaderHint::id);
-            boolean isSick = node.health().findingsOf(node.id()).stream().anyMatch(Part.LOG::isNamedBy);
             countIn(led, leader.equals(Optional.of(node.id())));
             countIn(leaderless, leader.isEmpty());
+            return false;
+        }
+
+        /** Returns whether its log is sick. */
+        private boolean checkLog() {
+            boolean isSick = node.health().findingsOf(node.id()).stream().anyMatch(Part.LOG::isNamedBy);
             countIn(withSickLog, isSick);
             return isSick;
         }
 
-        private void countIn(Map<String, Member> members, boolean belongs) {
+        private synchronized void countIn(Map<String, Member> members, boolean belongs) {
             if (belongs && !isClosed) {
                 members.put(group, this);
             } else {
@@ -192,8 +200,7 @@ final class LeaderPriorities implements MemberMessages.Receiver {
                 // The followers know only the host's priority.
                 successors().forEach(voter -> send(voter.id(), priority, group));
             }
-            Optional<NodeId> leader = current
-                    .filter(id -> !id.equals(node.id()))
+            Optional<NodeId> leader = current.filter(id -> !id.equals(node.id()))
                     .filter(id -> priorityOf(id) < priority || lowerHost.equals(Optional.of(Incarnation.hostOf(id))));
             if (leader.isEmpty() || isClosed) {
                 commitIndex = Long.MAX_VALUE;
@@ -262,9 +269,8 @@ final class LeaderPriorities implements MemberMessages.Receiver {
         public void close() {
             isClosed = true;
             groups.remove(group, this);
-            claimCheck.cancel();
-            censusCheck.cancel();
-            count();
+            checks.forEach(AwakeChecks.Check::cancel);
+            List.of(led, leaderless, withSickLog).forEach(members -> countIn(members, false));
             List<MemberProgress> voters = successors()
                     .filter(voter ->
                             node.health().findingsOf(voter.id()).stream().noneMatch(Health.Finding::isProblem))

@@ -586,7 +586,8 @@ public final class RaftGroup<M> implements AutoCloseable {
                     replica.kindIn(settings.dataDirectory()),
                     builder -> assembly.describe(
                             builder.transport(transport.apply(connections)), options, UnaryOperator.identity()));
-            RaftGroup<M> group = assembly.begin(node, options, peers, Optional.empty(), service -> service, parts::close);
+            RaftGroup<M> group =
+                    assembly.begin(node, options, peers, Optional.empty(), service -> service, parts::close);
             parts.keep("monitor", port.monitor().start(connections.memberMessages(), parts.runner()::watch));
             return group;
         }

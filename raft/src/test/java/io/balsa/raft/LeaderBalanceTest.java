@@ -60,12 +60,16 @@ class LeaderBalanceTest extends GroupFixture {
         try (LeaderBalance balance = new LeaderBalance(messages, groups)) {
             balance.connected(NodeId.of("n2"));
             for (int leaders : List.of(0, 10, 10, 18, 19, 20)) {
-List<LeaderPriorities.Member> members = new ArrayList<>();
+                List<LeaderPriorities.Member> members = new ArrayList<>();
                 for (int i = 0; i < 20; i++) {
-                    members.add(groups.add("g" + i, i < leaders ? leader : leaderless, RaftOptions.DEFAULT.electionPriority(), Optional.empty()));
+                    members.add(groups.add(
+                            "g" + i,
+                            i < leaders ? leader : leaderless,
+                            RaftOptions.DEFAULT.electionPriority(),
+                            Optional.empty()));
                 }
                 balance.round();
-members.forEach(LeaderPriorities.Member::close);
+                members.forEach(LeaderPriorities.Member::close);
             }
             assertThat(announced).containsExactly(WANTS_NONE, WANTS_NONE, 10, WANTS_NONE, 19, 20);
         }

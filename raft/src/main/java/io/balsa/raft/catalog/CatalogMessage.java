@@ -35,7 +35,8 @@ record CatalogMessage(
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         // Buffered, or each byte would be a call of native code.
-        try (DataOutputStream output = new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes), BUFFER_BYTES))) {
+        try (DataOutputStream output =
+                new DataOutputStream(new BufferedOutputStream(new DeflaterOutputStream(bytes), BUFFER_BYTES))) {
             output.writeUTF(group);
             output.writeBoolean(wantsResponse);
             output.writeLong(lastIndex);
@@ -56,7 +57,8 @@ record CatalogMessage(
 
     /** @throws IllegalArgumentException if the bytes are malformed, or of a later version */
     static CatalogMessage decode(byte[] bytes) {
-        try (DataInputStream input = new DataInputStream(new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)), BUFFER_BYTES))) {
+        try (DataInputStream input = new DataInputStream(
+                new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)), BUFFER_BYTES))) {
             // Validated, since it becomes part of a file name.
             String group = NodeId.of(input.readUTF()).value();
             boolean wantsResponse = input.readBoolean();

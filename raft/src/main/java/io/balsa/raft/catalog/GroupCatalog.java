@@ -388,10 +388,17 @@ public final class GroupCatalog {
             needsScan = false;
         }
         for (Name name : names()) {
-            if (name.settled == name.known && hasSamePeers && !(retries && hasOtherMembers(name))) {
+            boolean isSettled = name.settled == name.known && hasSamePeers;
+            if (isSettled && !(retries && hasOtherMembers(name))) {
                 continue;
             }
             needsScan = true;
+            if (isSettled
+                    && host.running(name.group)
+                            .filter(GroupCatalog::hasCommitted)
+                            .isEmpty()) {
+                continue;
+            }
             if (name.saved.replica().isPresent() && name.known.isSameGroup(name.saved.incarnation())) {
                 host.running(name.group).ifPresent(replica -> observe(name, replica));
             }
@@ -430,12 +437,14 @@ public final class GroupCatalog {
                 && name.known.equals(name.saved.incarnation());
     }
 
+    /** A group that waits for its bootstrap has members too, which may never be committed. */
+    private static boolean hasCommitted(CatalogHost.Running replica) {
+        return replica.node().status().commitIndex() > 0;
+    }
+
     private void observe(Name name, CatalogHost.Running replica) {
         Configuration applied = replica.applied();
-        // A group that waits for its bootstrap has members too, which may never be committed.
-        if (!applied.equals(name.applied)
-                && !applied.isJoint()
-                && replica.node().status().commitIndex() > 0) {
+        if (!applied.equals(name.applied) && !applied.isJoint() && hasCommitted(replica)) {
             name.applied = applied;
             name.known = name.known.withMembers(applied);
         }

@@ -140,7 +140,9 @@ public record HealthReport(
 
     /** The first finding that is a problem. */
     public Optional<Health.Finding> problem() {
-        return findings.stream().filter(Health.Finding::isProblem).findFirst();
+        return findings.isEmpty()
+                ? Optional.empty()
+                : findings.stream().filter(Health.Finding::isProblem).findFirst();
     }
 
     /** The first problem that keeps the sender from leading. One that lacks checkpoints, or differs like all others, still beats a leader that hangs. */

@@ -225,6 +225,14 @@ public final class Vitals {
                 && now.slow.isEmpty();
     }
 
+    /** Whether the measurements are too small for any finding. Cheap. */
+    public boolean isWithinTolerance() {
+        Measured now = measured;
+        return now.slow.isEmpty()
+                && blockedNanos + now.logWait + now.stateWait + now.behindWait + now.snapshot + now.heldBySnapshot
+                        < toleranceNanos;
+    }
+
     /** Sets for how long the driver has been blocked. */
     public void blocked(long nanos) {
         blockedNanos = nanos;

@@ -54,6 +54,7 @@ final class DriverHealth {
     private final Backpressure backpressure;
     private final Vitals vitals;
     private final DriverTime time;
+    private final boolean canSleep;
     private final long timeoutNanos;
     private final long toleranceNanos;
     private final FollowerReports followers;
@@ -74,6 +75,10 @@ final class DriverHealth {
     private volatile long leaderAppliedIndex;
     private long periodNanos;
     private long polledNanos;
+    private long periodAwakeNanos;
+    /** Whether this period has had an append, a role change or a report of the leader. */
+    private boolean hasNews;
+
     private long ledNanos;
     private long resignedNanos;
     private long backoffNanos;
@@ -98,6 +103,7 @@ final class DriverHealth {
         this.vitals = parts.vitals();
         this.backpressure = backpressure;
         this.time = time;
+        this.canSleep = parts.heartbeats().isPresent();
         this.timeoutNanos = electionTimeout.toNanos();
         this.toleranceNanos = Vitals.toleranceNanos(electionTimeout);
         this.followers = new FollowerReports(core, transport, electionTimeout.toMillis());
@@ -111,6 +117,7 @@ final class DriverHealth {
 
     void begin() {
         periodNanos = time.tickedNanos();
+        periodAwakeNanos = time.awakeNanos();
         polledNanos = periodNanos - POLL_NANOS;
         resignedNanos = periodNanos - toleranceNanos;
         ledNanos = time.awakeNanos();
@@ -119,6 +126,7 @@ final class DriverHealth {
     /** Notes an append that waits for the disk. */
     void submitted(Ready.Append append) {
         submittedSequence = append.sequence();
+        hasNews = true;
         if (append.entries().size() != 1 || append.entries().get(0).type() != EntryType.CLOCK) {
             workIndex = core.lastIndex();
         }
@@ -149,9 +157,11 @@ final class DriverHealth {
             core.leader().ifPresent(this::reportTo);
         }
         long elapsedNanos = time.tickedNanos() - periodNanos;
-        if (elapsedNanos < Vitals.PERIOD_NANOS) {
+        if (elapsedNanos < Vitals.PERIOD_NANOS || extendsPeriod()) {
             return;
         }
+        hasNews = false;
+        periodAwakeNanos = time.awakeNanos();
         periodNanos = time.tickedNanos();
         if (!hasHadLeader()) {
             // It lacks a leader, and not entries.
@@ -215,6 +225,18 @@ final class DriverHealth {
         return hasCopied && !vitals.hasCheckpointProblem() && (isSecondCopy || !vitals.isCopyStalled());
     }
 
+    /**
+     * The period of a healthy group without work counts neither sleeps nor waits for the thread. A late heartbeat of a busy host wakes all its groups,
+     * and their reports would delay the next one. A member with a problem keeps its leader awake, and so is still asked.
+     */
+    private boolean extendsPeriod() {
+        return canSleep
+                && !hasNews
+                && time.awakeNanos() - periodAwakeNanos < Vitals.PERIOD_NANOS
+                && periodAppliedIndex == applier.lastApplied()
+                && isAtRest();
+    }
+
     /** Whether this member must pass its state to no other. */
     boolean withholdsSnapshots() {
         return isDiskStalled() || vitals.isOutvoted();
@@ -271,6 +293,7 @@ final class DriverHealth {
                 contacts.update(report.heard(), time.tickedNanos());
             }
             leaderAppliedIndex = report.appliedIndex();
+            hasNews = true;
             probeValidator(report.validation());
             ofOthers = report.findings().stream()
                     .filter(finding -> !finding.member().equals(self))
@@ -307,6 +330,7 @@ final class DriverHealth {
         followers.clear();
         contacts.update(Set.of(), time.tickedNanos());
         applier.activities().probe().forget();
+        hasNews = true;
         ofLeader = Optional.empty();
         ofOthers = List.of();
         if (change.role() == Role.LEADER) {

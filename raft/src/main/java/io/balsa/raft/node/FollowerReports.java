@@ -159,7 +159,7 @@ final class FollowerReports {
     }
 
     private static boolean isFit(Follower follower) {
-        return follower.isMute() || (follower.isCurrent && follower.canServe(0) && !follower.isSuspect());
+        return follower.isMute() || (follower.isCurrent && follower.report.isPresent() && !follower.isSuspect());
     }
 
     /** The core's progress, in which only a healthy member counts as caught up. Priorities and the leader balance go by that. */

@@ -158,6 +158,9 @@ final class MembershipWatch {
         if (removed) {
             return Optional.of(texts.of(Refusal.Kind.REMOVED));
         }
+        if (refusals.isEmpty()) {
+            return Optional.empty();
+        }
         // The first kind is the one to report: a server that was removed and then wiped was removed.
         return refusals.entrySet().stream()
                 .filter(refusal -> friends.isEmpty() || counts(refusal.getKey(), refusal.getValue()))

@@ -23,6 +23,9 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class NodeHealth {
+    /** A host may have thousands of groups awake. Without a call or a lag, it collects the findings of each only once a second. */
+    private static final int SKIPPED_LOOKS = 3;
+
     private final RaftDriver.Parts parts;
     private final RaftDriver driver;
     private final Admission admission;
@@ -32,6 +35,7 @@ final class NodeHealth {
 
     // Used by the watchdog only.
     private boolean hasRedirected;
+    private int skippableLooks;
 
     /** @param group see {@link FindingLog} */
     NodeHealth(RaftDriver.Parts parts, RaftDriver driver, Admission admission, String group) {
@@ -52,7 +56,9 @@ final class NodeHealth {
         };
         stopLooks = parts.heartbeats()
                 .map(replica -> replica.watchHealth(runner, parts.applier().activities(), check))
-                .orElseGet(() -> runner.watch(check::test));
+                .orElseGet(() -> runner.watch(elapsedNanos -> {
+                    boolean unused = check.test(elapsedNanos);
+                }));
     }
 
     void close() {
@@ -66,8 +72,12 @@ final class NodeHealth {
         long blockedNanos = parts.watch().look(elapsedNanos, hostPulse, hasRivals);
         boolean hasCalls = parts.applier().activities().pass(elapsedNanos);
         vitals.blocked(blockedNanos);
+        if (!hasCalls && vitals.isWithinTolerance() && !parts.watch().isDeposed() && skippableLooks-- > 0) {
+            return true;
+        }
         List<Health.Finding> findings = vitals.findings();
         log.update(findings, elapsedNanos);
+        skippableLooks = findings.isEmpty() && parts.heartbeats().isPresent() ? SKIPPED_LOOKS : 0;
         if (parts.watch().isDeposed() || !findings.stream().allMatch(Part.OUTPUT::isNamedBy)) {
             // A sleeping driver neither reports nor finds out whether it still leads.
             // A blocked output would wake all groups.

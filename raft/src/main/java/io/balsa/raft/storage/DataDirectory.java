@@ -13,6 +13,7 @@ import io.balsa.raft.port.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -53,7 +54,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * @throws DataDirectoryException if it is in use, belongs to another node, is damaged, or can't be written
      */
     public static DataDirectory open(Path directory, String clusterId, NodeId nodeId) {
-        return open(directory, clusterId, nodeId, false, DirectoryLock::forNode);
+        return open(directory, clusterId, nodeId, false, 0, DirectoryLock::forNode);
     }
 
     /**
@@ -67,7 +68,12 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
 
     /** Like {@link #open}, for a directory that the caller has locked with {@link #lockGroups}. It keeps no file open. */
     public static DataDirectory openOfGroup(Path directory, String clusterId, NodeId nodeId) {
-        return open(directory, clusterId, nodeId, false, DirectoryLock::forGroup);
+        return openOfGroup(directory, clusterId, nodeId, Duration.ZERO);
+    }
+
+    /** The same for a group that starts next. A new directory records its election timeout, so the node need not write that file again. */
+    public static DataDirectory openOfGroup(Path directory, String clusterId, NodeId nodeId, Duration electionTimeout) {
+        return open(directory, clusterId, nodeId, false, electionTimeout.toMillis(), DirectoryLock::forGroup);
     }
 
     /**
@@ -75,11 +81,16 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
      * id.
      */
     public static DataDirectory openByName(Path directory, String clusterId, NodeId name) {
-        return open(directory, clusterId, name, true, DirectoryLock::forNode);
+        return open(directory, clusterId, name, true, 0, DirectoryLock::forNode);
     }
 
     private static DataDirectory open(
-            Path directory, String clusterId, NodeId nodeId, boolean byName, Function<Path, DirectoryLock> locking) {
+            Path directory,
+            String clusterId,
+            NodeId nodeId,
+            boolean byName,
+            long promiseMillis,
+            Function<Path, DirectoryLock> locking) {
         if (clusterId.isBlank()
                 || !clusterId.equals(clusterId.strip())
                 || clusterId.lines().count() != 1) {
@@ -96,7 +107,7 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         DataDirectory opened = new DataDirectory(directory, locking.apply(directory));
         try {
             if (!Files.exists(DirectoryIdentity.fileIn(directory))) {
-                opened.format(clusterId, nodeId);
+                opened.format(clusterId, nodeId, promiseMillis);
             }
             opened.identity = DirectoryIdentity.open(directory, clusterId, nodeId, byName);
             opened.checkNothingIsMissing();
@@ -108,11 +119,11 @@ public final class DataDirectory implements MarkedDirectory, AutoCloseable {
         }
     }
 
-    private void format(String clusterId, NodeId nodeId) {
+    private void format(String clusterId, NodeId nodeId, long promiseMillis) {
         checkHoldsNoData();
         try {
             Files.deleteIfExists(hardStateFile());
-            FileHardStateStorage.create(hardStateFile());
+            FileHardStateStorage.create(hardStateFile(), promiseMillis);
             SegmentedLogStorage.create(logDirectory());
             DirectoryIdentity.create(directory, clusterId, nodeId);
             DurableFiles.forceDirectory(directory.toAbsolutePath().getParent());

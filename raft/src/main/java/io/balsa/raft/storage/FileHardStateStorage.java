@@ -42,11 +42,15 @@ public final class FileHardStateStorage implements HardStateStorage {
      * @throws StorageException if there is a term and vote already, or the files can't be written
      */
     public static void create(Path file) {
+        create(file, 0);
+    }
+
+    static void create(Path file, long promiseMillis) {
         if (Files.exists(file)) {
             throw new StorageException("there is a term and vote in " + file + " already");
         }
         FileHardStateStorage created = new FileHardStateStorage(file, Syncer.DISK);
-        created.savePromiseMillis(0);
+        created.savePromiseMillis(promiseMillis);
         created.save(HardState.INITIAL);
     }
 

@@ -105,14 +105,20 @@ public final class FileSnapshotStorage implements SnapshotStorage {
             if (!Files.isDirectory(directory)) {
                 PrivateFiles.createDirectories(directory);
                 syncer.forceDirectory(directory.toAbsolutePath().getParent());
+                return storage;
             }
-            for (Path unfinished : SnapshotFiles.list(directory, "*" + SnapshotFiles.WRITING_SUFFIX)) {
-                Files.delete(unfinished);
+            List<Path> files = SnapshotFiles.list(directory, "*");
+            for (Path file : files) {
+                if (file.toString().endsWith(SnapshotFiles.WRITING_SUFFIX)) {
+                    Files.delete(file);
+                }
             }
             storage.deletePartOfOtherKey();
             // The last process may have ended after it renamed a snapshot, and before it synced the directory.
             syncer.forceDirectory(directory);
-            storage.find();
+            if (!files.isEmpty()) {
+                storage.find();
+            }
             return storage;
         } catch (IOException e) {
             throw DurableFiles.writeFailure("open snapshots in", directory, e);

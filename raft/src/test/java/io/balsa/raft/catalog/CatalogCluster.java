@@ -78,6 +78,7 @@ final class CatalogCluster {
         GroupCatalog catalog;
         CatalogCalls calls;
         HostCalls hostCalls;
+        int replicaLookups;
 
         private final String disk = HexFormat.of().toHexDigits(random.nextLong());
         private final Map<String, byte[]> entries = new TreeMap<>();
@@ -108,6 +109,7 @@ final class CatalogCluster {
                     created.computeIfAbsent(name.group, any -> new HashSet<>()).add(name.known.initial());
                     name.known = name.known.withMembers(new Configuration(
                             List.of(NodeId.of("elsewhere")), List.of(), List.of(), initial, Map.of()));
+                    catalog.membersApplied();
                 }
             }
             catalog.tick();
@@ -194,6 +196,7 @@ final class CatalogCluster {
 
         @Override
         public Optional<Running> running(String group) {
+            replicaLookups++;
             return Optional.empty();
         }
 

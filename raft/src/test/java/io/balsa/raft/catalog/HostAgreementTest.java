@@ -36,6 +36,18 @@ class HostAgreementTest {
     }
 
     @Test
+    void aSettledCatalogVisitsNoReplicaUntilOneHasAppliedMembers() {
+        cluster.complete(host(1).create("a"));
+        cluster.tick(40);
+        host(1).replicaLookups = 0;
+        cluster.tick(40);
+        assertThat(host(1).replicaLookups).isZero();
+        host(1).catalog.membersApplied();
+        cluster.tick(40);
+        assertThat(host(1).replicaLookups).isOne();
+    }
+
+    @Test
     void twoHostsThatLeaveAtOnceHandTheQuorumToTheThird() {
         cluster.complete(CompletableFuture.allOf(host(2).remove(id(2)), host(3).remove(id(3))));
         cluster.partitioned.add(id(1));

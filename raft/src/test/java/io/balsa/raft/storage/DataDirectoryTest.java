@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -49,6 +50,16 @@ class DataDirectoryTest {
         Path directory = temporary.resolve("Ann's data");
         assertThat(DirectoryFailures.notWritable(directory, new AccessDeniedException(directory.toString())))
                 .hasMessageEndingWith(" '" + temporary + "/Ann'\\''s data'");
+    }
+
+    @Test
+    void onlyANewDirectoryOfAGroupRecordsTheElectionTimeout() {
+        for (long millis : new long[] {700, 300}) {
+            try (DataDirectory directory =
+                    DataDirectory.openOfGroup(path(), "orders", NODE, Duration.ofMillis(millis))) {
+                assertThat(directory.openHardState().loadPromiseMillis()).hasValue(700);
+            }
+        }
     }
 
     @Test

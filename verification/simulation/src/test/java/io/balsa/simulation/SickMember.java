@@ -66,6 +66,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
     final SickGroup group;
     final NodeId id;
     final Activities activities = new Activities();
+    int sentReports;
     RaftNode node;
     boolean isCutOff;
     boolean differs;
@@ -211,6 +212,7 @@ final class SickMember implements Transport, TaskRunner, MemberMessages, Virtual
 
     @Override
     public boolean sendReport(NodeId to, byte[] report) {
+        sentReports++;
         if (!isMute && !group.member(to).isMute) {
             carry(to, peer -> peer.receiver.onReport(id, report));
         }

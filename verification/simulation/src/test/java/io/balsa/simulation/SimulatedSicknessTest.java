@@ -123,6 +123,27 @@ class SimulatedSicknessTest {
     }
 
     @Test
+    void aHealthyGroupThatLateHeartbeatsWakeSendsFewReports() {
+        SickGroup group = three(Product.HOST);
+        SickMember leader = group.leader();
+        leader.sentReports = 0;
+        leader.sicken(Site.FAST_LOG, 300);
+        group.every(2_000, 0, 40_000, () -> leader.call(Site.FAST_LOG));
+        run(group, 40_000, () -> assertThat(group.leader()).isSameAs(leader));
+        // It would otherwise ask both followers in each wake.
+        assertThat(leader.sentReports).isLessThan(leader.sickCalls);
+    }
+
+    @Test
+    void aSleepingFollowerWhoseStateDiffersIsReportedByItsLeader() {
+        SickGroup group = three(Product.HOST);
+        SickMember sick = group.follower();
+        sick.differs = true;
+        run(group, 3_000, () -> assertThat(group.leader().node.health().findingsOf(sick.id))
+                .isNotEmpty());
+    }
+
+    @Test
     void aSleepingLeaderLeadsAgainAfterAllHostsHaveHungTogether() {
         SickGroup group = three(Product.HOST);
         for (SickMember member : group.members) {

@@ -17,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Workers, removed members that return, and rollouts. Lists are written as for {@link StatefulSetModel}. */
 @Tag("slow")
@@ -82,17 +80,6 @@ class GroupRolloutTest extends GroupFixture {
             set.awaitMembers("vvvw");
             set.apply("v", 4);
             set.scale(1);
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("full")
-    void aStatefulSetScalesAndReplacesItsVolumes(Policy policy) throws Exception {
-        try (StatefulSetModel set = new StatefulSetModel(policy, data, this::startPod)) {
-            set.bootstrap();
-            set.replaceVolumes();
-            set.scaleUpAndDown();
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * Derives from what a leader knows at one moment which membership changes are due, and what holds up the others. Pure.
  *
- * <p>Adding a node takes the lists of a majority of the voters, and removing it takes those of a majority of the other voters. These overlap, so
+ * <p>Promoting a node takes the lists of a majority of the voters, and removing it takes those of a majority of the other voters. These overlap, so
  * the same lists never do both. A voter whose list is unknown counts for neither. A list that is older than a member has not dropped it, so a
  * node that an operator has added stays until a voter restarts without it.
  *
@@ -134,17 +134,23 @@ final class MemberPlan {
         return lists.containsKey(id) && !lists.get(id).names().contains(id.name());
     }
 
-    /** The addresses of the nodes to add that this leader neither lists nor hears. Its own replacement does not list it either. */
+    /**
+     * The addresses of the nodes that this leader neither lists nor hears, but must: those to add, such as its own replacement, and the other peers
+     * of a node that asks to join, which may belong to another cluster.
+     */
     Map<NodeId, String> strangers() {
         Map<NodeId, String> found = new TreeMap<>();
-        for (NodeId voter : select(members.voters(), lists::containsKey)) {
-            Announcement list = lists.get(voter);
+        lists.forEach((id, list) -> {
+            boolean isApplicant = joining.containsKey(id) && !members.isMember(id) && asksToJoin(id);
             for (int i = 0; i < list.names().size(); i++) {
-                if (isStranger(list.names().get(i)) && !list.addresses().get(i).isEmpty()) {
-                    found.put(NodeId.of(list.names().get(i)), list.addresses().get(i));
+                String name = list.names().get(i);
+                boolean isWanted =
+                        isApplicant ? isUnknown(name) : members.voters().contains(id) && isStranger(name);
+                if (isWanted && !list.addresses().get(i).isEmpty()) {
+                    found.put(NodeId.of(name), list.addresses().get(i));
                 }
             }
-        }
+        });
         return found;
     }
 
@@ -152,7 +158,11 @@ final class MemberPlan {
         List<NodeId> others = notListing(name, members.voters());
         return others.contains(leader.id())
                 && isMajority(members.voters().size() - others.size(), members.voters())
-                && named(name, members.members()).isEmpty()
+                && isUnknown(name);
+    }
+
+    private boolean isUnknown(String name) {
+        return named(name, members.members()).isEmpty()
                 && named(name, lists.keySet()).isEmpty();
     }
 
@@ -183,7 +193,10 @@ final class MemberPlan {
         if (mayLearn && !learners.containsAll(candidates) && learners.stream().allMatch(this::isSilent)) {
             // The other cluster would add it too, and both leaders would write to its log.
             List<NodeId> rivals = select(
-                    lists.keySet(), id -> isOfOtherCluster(id) && lists.get(id).lists(name));
+                    lists.keySet(),
+                    id -> isOfOtherCluster(id)
+                            && (lists.get(id).lists(name)
+                                    || (!isAgreed && listedBy(candidates).contains(id.name()))));
             return Optional.of(
                     rivals.isEmpty()
                             ? admit(goal, candidates)

@@ -58,6 +58,8 @@ public final class MemberReconciler {
     private List<String> pending = List.of();
     private int failures;
     private boolean awaitsShrink = true;
+    /** When this node last knew no leader. */
+    private long leaderlessNanos;
 
     /** A reconciler for a node that was started with the {@code listed} voters. */
     public MemberReconciler(
@@ -68,6 +70,7 @@ public final class MemberReconciler {
         this.transport = transport;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
+        this.leaderlessNanos = startNanos;
     }
 
     /** Takes what a peer has broadcast. Never blocks. */
@@ -90,6 +93,8 @@ public final class MemberReconciler {
                 .isPresent();
         if (status.leader().isPresent()) {
             policy.setRejoinsByRestart(false);
+        } else {
+            leaderlessNanos = now;
         }
         // The list of a voter counts for changes, so it is announced only if it is to be followed.
         boolean isWorker =
@@ -130,14 +135,21 @@ public final class MemberReconciler {
      */
     private boolean endsShrink(NodeStatus status, long now) {
         List<NodeId> voters = status.configuration().allVoters();
-        return policy.followsList()
-                && 2 * listed.size() <= voters.size()
-                && Announcement.namesOf(voters).containsAll(listed)
-                && voters.stream()
-                        .map(announcements::get)
-                        .allMatch(received -> received == null
-                                ? now - startNanos <= EXPIRY_NANOS
-                                : Set.copyOf(received.announcement().names()).equals(Set.copyOf(listed)));
+        if (!policy.followsList()
+                || !listed.contains(status.id().name())
+                || 2 * listed.size() > voters.size()
+                || !Announcement.namesOf(voters).containsAll(listed)) {
+            return false;
+        }
+        List<Set<String>> others = voters.stream()
+                .filter(voter -> !voter.equals(status.id()))
+                .flatMap(voter -> Optional.ofNullable(announcements.get(voter)).stream())
+                .map(received -> Set.copyOf(received.announcement().names()))
+                .toList();
+        // Peers may take long to reach a restarted pod. Once the leader does, its list arrives, unless it follows none.
+        return others.isEmpty()
+                ? now - leaderlessNanos <= EXPIRY_NANOS
+                : others.stream().allMatch(Set.copyOf(listed)::equals);
     }
 
     private Announcement describe(NodeStatus status) {

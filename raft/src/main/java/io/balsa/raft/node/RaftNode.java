@@ -405,7 +405,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     }
 
     /**
-     * Whether this node has lost its data, and must be closed and started again. It then waits to be let back in under its name, as a new
+     * Whether this node has lost its data, or was removed while it was down and is to rejoin, and so must be closed and started again. It then waits to be let back in under its name, as a new
      * member. Known when {@link #excluded()} completes.
      */
     public boolean mustStartAgain() {

@@ -156,6 +156,7 @@ class MemberReconcilerTest {
             123/4  | 123  | 2=123 3=123 4=1234            |   |   |               | not in balsa.nodes of n1, n2, n3
             123    | 123  | 2=123 3=123 4+145             |   |   |               | nothing
             123    | 123  | 2=123 3=123 4+123             |   |   |               | nothing
+            1      | 1    | 2=2:2 3+123                   |   |   |               | stop n2
             123    | 123  | 4+123w4 5=5w4:5               |   |   |               | lists it too: stop n5
             123    | 123  | 2=123 3=123 4+123w4           |   |   | AddLearner n4 | add n4
             123    | 123w4| 2=123w4 3=123w4               |   |   |               | add n4 (it is down
@@ -245,7 +246,8 @@ class MemberReconcilerTest {
         "1234, 12, 2=12 3=12 4=12, false",
         "1/23, 1, 2=1 3=1, true",
         "123, 1, 2=123 3=1, true",
-        "123, 1, 3=1, true",
+        "123, 1, 3=1, false",
+        "123, 1, , true",
         "12345, 123, 2=123 3=123 4=123 5=123, true"
     })
     void theLastNodeOfAShrinkIsReadyOnceTheQuorumNeedsNoLeavingVoter(

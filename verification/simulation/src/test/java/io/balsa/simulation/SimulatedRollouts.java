@@ -44,9 +44,13 @@ public final class SimulatedRollouts implements EditedLists.Followed {
     private final Map<NodeId, List<NodeId>> formerLists = new HashMap<>();
 
     private final Map<SimulatedNode, SimulatedTransport> barePorts = new HashMap<>();
+    /** With a negative seed, the voters that leave restart with the new list too, and so are demoted. */
+    private final boolean restartsLeaving;
+
     private long convergences;
 
     private SimulatedRollouts(long seed) {
+        restartsLeaving = seed < 0;
         SimulationOptions options = SimulationOptions.builder()
                 .stateMachine(CounterMachine::new)
                 .nodes(seed % 2 == 1 ? 1 : 3)
@@ -161,7 +165,10 @@ public final class SimulatedRollouts implements EditedLists.Followed {
         if (isParallel) {
             order.sort(Comparator.comparing(name -> cluster.node(name).isDown()));
         }
-        for (NodeId name : order.subList(0, servers)) {
+        List<NodeId> restarted = new ArrayList<>(restartsLeaving ? voters() : List.of());
+        restarted.removeAll(list);
+        restarted.addAll(order.subList(0, servers));
+        for (NodeId name : restarted) {
             formerLists.put(name, lists.put(name, list));
             SimulatedNode node = cluster.nodes().stream()
                     .filter(each -> nameOf(each.id()).equals(name))
@@ -202,7 +209,9 @@ public final class SimulatedRollouts implements EditedLists.Followed {
 
     @Override
     public Configuration listFor(SimulatedNode node) {
-        return node.id().isOnNewDisk() ? Configuration.EMPTY : Configuration.of(lists.get(node.id()));
+        return node.id().isOnNewDisk() || !lists.get(node.id()).contains(node.id())
+                ? Configuration.EMPTY
+                : Configuration.of(lists.get(node.id()));
     }
 
     @Override

@@ -21,6 +21,12 @@ class SimulatedRolloutsTest {
         run(5, Long.getLong("balsa.simulation.rolloutSeeds", 100));
     }
 
+    @Test
+    @Tag("full")
+    void alsoIfTheLeavingVotersRestart() {
+        run(-Long.getLong("balsa.simulation.rolloutSeeds", 100), -1);
+    }
+
     private static void run(long first, long last) {
         List<SimulationResult> runs = LongStream.rangeClosed(first, last)
                 .mapToObj(SimulatedRollouts::run)

@@ -113,6 +113,10 @@ final class CheckpointStorage implements SnapshotStorage, Checkpoints {
         isStopping = true;
     }
 
+    void runOnApplier(Runnable action) {
+        node.applier().execute(action);
+    }
+
     CheckpointProblems problems() {
         return problems;
     }

@@ -81,7 +81,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
     private volatile long visibleIndex;
     private volatile long openedIndex;
 
-    /** A sync that is retried can succeed although data was lost. */
+    /** The {@link RunningCopy#overflows} before the last sync, or the recovery from it. */
+    private volatile long syncedOverflows = RunningCopy.overflows();
+
+    /** A sync that is retried can succeed although data was lost, so only {@link #recoverFromSync} clears this. */
     private volatile RuntimeException syncFailure;
 
     /** @param group the same on all members, and different for other groups */
@@ -288,6 +291,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         // Only a whole log says which commands of sessions are duplicates.
         boolean isWhole = log.firstIndex() == 1;
         appliedIndex = isWhole ? 0 : position.index();
+        replay.forgetUpTo(appliedIndex);
         while (appliedIndex < marked.index()) {
             List<LogEntry> entries = replay.read(appliedIndex, marked.index());
             if (!isWhole && entries.stream().anyMatch(entry -> SessionCommand.isIn(entry.payload()))) {
@@ -311,6 +315,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
     @Override
     public List<byte[]> applyAll(List<LogEntry> entries) {
+        recoverFromSync();
         List<DiskState.Command> commands = new ArrayList<>(entries.size());
         List<GroupSessions.Step> steps = new ArrayList<>(entries.size());
         for (LogEntry logged : entries) {
@@ -466,8 +471,10 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             throw syncFailure;
         }
         Runnable finish = RunningCopy.beginSync();
+        long overflows = RunningCopy.overflows();
         try {
             store.sync();
+            syncedOverflows = overflows;
         } catch (Exception failure) {
             // No StorageException, which the snapshot writer would take for a reason to try again.
             syncFailure = new IllegalStateException(describe("sync", failure), failure);
@@ -475,6 +482,51 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         } finally {
             finish.run();
         }
+    }
+
+    private void syncOnApplier() {
+        try {
+            sync();
+        } catch (IllegalStateException failure) {
+            if (!recoverFromSync()) {
+                throw failure;
+            }
+            syncOnApplier();
+        }
+    }
+
+    /** Only the applier can recover, so a full disk fails this snapshot. */
+    private void syncBesideApplier() {
+        try {
+            sync();
+        } catch (IllegalStateException failure) {
+            if (!hasCopyFailedSync()) {
+                throw failure;
+            }
+            snapshots.runOnApplier(this::recoverFromSync);
+            throw new StorageException(failure.getMessage(), failure);
+        }
+    }
+
+    /** Any other error may mean that the operating system has dropped writes, which a reopened store would still find in the page cache. */
+    private boolean hasCopyFailedSync() {
+        RuntimeException failure = syncFailure;
+        return failure != null && DiskSpace.isShortage(failure) && RunningCopy.hasCaused(failure, syncedOverflows);
+    }
+
+    /** Reopens a store whose sync has failed because a checkpoint filled the disk, and returns whether it did. By the applier only. */
+    private boolean recoverFromSync() {
+        // The sessions have not yet filtered the commands of a store that is ahead.
+        if (!hasCopyFailedSync() || position.index() != appliedIndex) {
+            return false;
+        }
+        long overflows = RunningCopy.overflows();
+        if (!reopenAt(position, syncFailure)) {
+            throw syncFailure;
+        }
+        syncFailure = null;
+        syncedOverflows = overflows;
+        return true;
     }
 
     @Override
@@ -485,7 +537,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                             + ".position() does not return what the last apply() was given. Store the position with every batch, also an empty one");
         }
         if (!isConcurrent) {
-            sync();
+            syncOnApplier();
         }
         replay.trim();
         byte[] sessionBytes = sessions.toBytes();
@@ -513,7 +565,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
 
         @Override
         public void writeTo(OutputStream output) throws IOException {
-            if (isConcurrent && !readConcurrently(open -> sync())) {
+            if (isConcurrent && !readConcurrently(open -> syncBesideApplier())) {
                 throw new IOException("the store in " + directory.store() + " is closed");
             }
             directory.deleteReceivedUpTo(index);
@@ -577,7 +629,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         try {
             StorePosition before = position;
             if (before.index() > 0) {
-                sync();
+                syncOnApplier();
             }
             closeStore();
             Optional<Throwable> failure = tryToOpen(files, snapshot);

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * A checkpoint that a store is writing. Only the store knows whether it links or copies its files, and nothing can safely stop it. A write that meets a
  * full disk would halt its member. So once a copy takes the disk's reserve, the other writers of this process wait until it has failed and is deleted.
- * An apply that fails nevertheless is retried; see {@link #hasCaused}. A sync can't be retried; see {@link #beginSync}. Thread-safe.
+ * A store that fails nevertheless is reopened; see {@link #hasCaused}. Not every failure of a sync permits that; see {@link #beginSync}. Thread-safe.
  */
 final class RunningCopy {
     private static final List<RunningCopy> IN_PROCESS = new CopyOnWriteArrayList<>();

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.memory.MemoryLogStorage;
 import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.StorageException;
 import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.sessions.SessionCommand.Outcome;
 import java.io.Flushable;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
@@ -38,8 +41,11 @@ class OverflowRecoveryTest {
     private final MemoryLogStorage log = new MemoryLogStorage();
     private final List<Written> batches = new ArrayList<>(List.of(new Written("", "")));
     private final Queue<Flushable> afterWrites = new ArrayDeque<>();
+    private final Queue<String> syncErrors = new ArrayDeque<>();
+    private final Queue<Runnable> applier = new ArrayDeque<>();
     private DiskMachine<Store> machine;
     private boolean failsToClose;
+    private boolean isConcurrent;
 
     private record Written(String text, String position) {}
 
@@ -63,11 +69,21 @@ class OverflowRecoveryTest {
         }
 
         @Override
-        public void sync() {}
+        public void sync() throws IOException {
+            if (!syncErrors.isEmpty()) {
+                batches.subList(3, batches.size()).clear();
+                throw new IOException(syncErrors.remove());
+            }
+        }
 
         @Override
         public void checkpoint(Path directory) throws IOException {
             throw new IOException("No space left on device");
+        }
+
+        @Override
+        public boolean isConcurrent() {
+            return isConcurrent;
         }
 
         @Override
@@ -81,7 +97,8 @@ class OverflowRecoveryTest {
     @BeforeEach
     void open() {
         machine = new DiskMachine<>(directory -> new Store(), GroupLayout.storeOf(data), "group", "rebuild it");
-        machine.open(log, new MemorySnapshotStorage());
+        ((CheckpointStorage) machine.open(log, new MemorySnapshotStorage()))
+                .attach(new Checkpoints.Node(() -> 0, () -> {}, () -> {}, applier::add));
     }
 
     private Written latest() {
@@ -177,6 +194,49 @@ class OverflowRecoveryTest {
 
         assertThatThrownBy(() -> apply(command(3, "c"))).hasMessageContaining("disk I/O error");
         assertThat(machine.readConcurrently(store -> {})).isFalse();
+    }
+
+    @Test
+    void aSyncThatACopyHasFailedIsRepeatedAfterAReplay() throws IOException {
+        applyHistory(2);
+        overflow();
+        apply(command(3, "c"));
+        syncErrors.add("No space left on device");
+
+        machine.cutSnapshot().close();
+        assertThat(latest().text()).isEqualTo("a2p4b6c7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aConcurrentStoreIsRepairedBeforeItsNextCommand(boolean isIdle) throws IOException {
+        isConcurrent = true;
+        open();
+        applyHistory(2);
+        overflow();
+        syncErrors.add("No space left on device");
+
+        assertThatThrownBy(() -> machine.cutSnapshot().writeTo(OutputStream.nullOutputStream()))
+                .isInstanceOf(StorageException.class);
+        if (isIdle) {
+            applier.remove().run();
+        } else {
+            apply(command(3, "c"));
+        }
+        machine.cutSnapshot().writeTo(OutputStream.nullOutputStream());
+        assertThat(latest().text()).isEqualTo(isIdle ? "a2p4b6" : "a2p4b6c7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, No space left, 1", "true, No space left, 2", "true, Input/output error, 1"})
+    void anyOtherFailedSyncIsFinal(boolean hasOverflowed, String error, int failures) throws IOException {
+        applyHistory(2);
+        if (hasOverflowed) {
+            overflow();
+        }
+        syncErrors.addAll(Collections.nCopies(failures, error));
+
+        assertThatThrownBy(machine::cutSnapshot).hasMessageContaining(error);
     }
 
     @Test

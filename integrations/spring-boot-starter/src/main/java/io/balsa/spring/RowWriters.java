@@ -20,26 +20,17 @@ final class RowWriters {
     static final String CURRENT = "(txid_current_if_assigned() % 4294967296)::text";
 
     private static final String ABORTED_TRANSACTION = "25P02";
-    /** By factory. Other databases use this dialect too. */
-    private static final WeakIdentityMap<Object, Boolean> HAS_WORKED = new WeakIdentityMap<>();
 
     private RowWriters() {}
 
+    /** Redshift uses this dialect too, as version 8, and has no savepoints. */
     static boolean areKnown(SessionImplementor session) {
-        return session.getJdbcServices().getDialect() instanceof PostgreSQLDialect;
+        return session.getJdbcServices().getDialect() instanceof PostgreSQLDialect dialect
+                && dialect.getVersion().isSameOrAfter(10);
     }
 
-    /** The first row of a query that works either always or never. */
-    static List<Object> queryCatalog(SessionImplementor session, String sql, Object... parameters) {
-        List<Object> row = query(
-                session,
-                sql,
-                HAS_WORKED.get(session.getFactory()) == null,
-                new ArgumentPreparedStatementSetter(parameters));
-        if (!row.isEmpty()) {
-            HAS_WORKED.put(session.getFactory(), true);
-        }
-        return row;
+    static List<Object> firstRow(SessionImplementor session, String sql, boolean mayFail, Object... parameters) {
+        return query(session, sql, mayFail, new ArgumentPreparedStatementSetter(parameters));
     }
 
     static String lastTransaction(SessionImplementor session, EntityPersister type, String table, Object id) {

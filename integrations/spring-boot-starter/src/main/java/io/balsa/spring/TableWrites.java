@@ -12,21 +12,30 @@ import org.hibernate.engine.spi.SessionImplementor;
  * that it holds on the table. Other threads read it only after the commit.
  */
 final class TableWrites {
-    /** The tables of that name, with their partitions. Resolving the name could fail, which would abort the transaction. */
-    private static final String QUERY =
+    private static final String COUNT =
+            "SELECT coalesce(sum(pg_stat_get_xact_tuples_updated(id)), 0), " + RowWriters.CURRENT;
+
+    /** Also finds the tables of that name, with their partitions. It may fail in any transaction, since the role and the database can differ. */
+    private static final String FIRST_COUNT =
             """
             WITH RECURSIVE t(id) AS (
                 SELECT oid FROM pg_catalog.pg_class WHERE relname IN (?::name, lower(?)::name)
                 UNION SELECT inhrelid FROM pg_catalog.pg_inherits JOIN t ON inhparent = id)
-            SELECT coalesce(sum(pg_stat_get_xact_tuples_updated(id)), 0), {transaction},
-                current_setting('track_counts')::bool AND NOT (? AND txid_current_if_assigned() IS NOT NULL AND EXISTS (
+            {count}, array_agg(id)::text,
+                current_setting('track_counts')::bool AND NOT (txid_current_if_assigned() IS NOT NULL AND EXISTS (
                     SELECT FROM pg_catalog.pg_locks WHERE pid = pg_backend_pid() AND mode = 'RowExclusiveLock' AND relation IN (TABLE t)))
             FROM t"""
-                    .replace("{transaction}", RowWriters.CURRENT);
+                    .replace("{count}", COUNT);
+
+    /** Reads no catalog, so it needs no savepoint once the first count has worked. */
+    private static final String NEXT_COUNT = COUNT + " FROM unnest(?::text::oid[]) id";
 
     private final String table;
     /** When each statement has last written rows, in terms of {@link BulkUpdates#now()}. */
     private final Map<String, Long> statements = new HashMap<>();
+
+    /** An array in SQL; null if the first count has failed. */
+    private String tableIds;
 
     private volatile String transaction;
     private long expectedRows;
@@ -42,25 +51,29 @@ final class TableWrites {
     /** Before the transaction's first bulk update of the table. */
     static TableWrites begin(String table, SessionImplementor session) {
         TableWrites writes = new TableWrites(table, session);
-        writes.expectedRows = writes.count(true);
+        List<Object> row = RowWriters.firstRow(session, FIRST_COUNT, true, table, table);
+        if (!row.isEmpty()) {
+            writes.expectedRows = ((Number) row.get(0)).longValue();
+            writes.tableIds = (String) row.get(2);
+            writes.hasOtherWrites = !(Boolean) row.get(3);
+        }
         // This runs after the last flush.
         session.getActionQueue().registerProcess(completing -> writes.verify(session));
         return writes;
     }
 
-    private long count(boolean isFirst) {
-        List<Object> row = RowWriters.queryCatalog(session, QUERY, table, table, isFirst);
+    private long count() {
+        List<Object> row = tableIds == null ? List.of() : RowWriters.firstRow(session, NEXT_COUNT, false, tableIds);
         if (row.isEmpty()) {
             hasOtherWrites = true;
             return 0;
         }
         transaction = (String) row.get(1);
-        hasOtherWrites |= !(Boolean) row.get(2);
         return ((Number) row.get(0)).longValue();
     }
 
     void add(Run run) {
-        expectedRows = run.rows == Run.UNKNOWN ? count(false) : expectedRows + run.rows;
+        expectedRows = run.rows == Run.UNKNOWN ? count() : expectedRows + run.rows;
         hasOtherWrites |= statements.size() == BulkUpdates.MAX_STATEMENTS;
         if (run.rows != 0 && !hasOtherWrites) {
             statements.put(run.sql, run.time);
@@ -69,7 +82,7 @@ final class TableWrites {
 
     /** Compares the count, if the transaction is that session's current one. */
     void verify(SessionImplementor current) {
-        if (current == session && count(false) != expectedRows) {
+        if (current == session && count() != expectedRows) {
             hasOtherWrites = true;
         }
     }

@@ -436,6 +436,22 @@ class JpaEvidenceTest extends BillingTest {
         assertThat(find().balance).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "update Customer set balance = 2; "})
+    void aRoleWithoutAccessToTheCatalogCanUpdate(String before) {
+        setBalance(1);
+        other.execute(
+                """
+                CREATE ROLE restricted ROLE shop; GRANT USAGE ON SCHEMA public TO restricted; GRANT ALL ON customer TO restricted;
+                REVOKE SELECT ON pg_locks FROM PUBLIC""");
+        try {
+            inOneTransaction(before + "jdbc SET LOCAL ROLE restricted; update Customer set balance = 3");
+        } finally {
+            other.execute("GRANT SELECT ON pg_locks TO PUBLIC; DROP OWNED BY restricted; DROP ROLE restricted");
+        }
+        assertThat(find().balance).isEqualTo(3);
+    }
+
     @Test
     void aFailedBulkUpdateKeepsItsError() {
         assertThatThrownBy(() -> inOneTransaction("UPDATE customer SET balance = 1 / balance RETURNING id"))

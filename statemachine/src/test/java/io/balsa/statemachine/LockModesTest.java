@@ -36,6 +36,10 @@ class LockModesTest {
         assertThat(state.getHolderCount()).isEqualTo(2);
         assertThat(replica.holdersOf("orders")).containsExactly(alice.id(), bob.id());
         assertThat(state.getSession()).as("of the first, for old clients").isEqualTo(alice.id());
+
+        carol.tries("payments");
+        alice.reads("payments");
+        assertThat(replica.holdersOf("payments")).containsExactly(carol.id());
     }
 
     @Test

@@ -142,7 +142,21 @@ class EventualMapTest {
     }
 
     @Test
-    void aReadOfAQuorumSeesWhatAQuorumConfirmedAndRepairsTheRest() {
+    void aQuorumReadNeverMissesAQuorumWrite() {
+        List<EventualMap<String>> maps = startAll(OPTIONS);
+        network.isolate(NODES.get(2));
+        maps.get(0).put("a", "1", Copies.QUORUM).join();
+        assertThatThrownBy(() -> maps.get(2).get("a", Copies.QUORUM).join())
+                .hasCauseInstanceOf(NotAppliedException.class);
+
+        running.remove(NODES.get(0)).close();
+        network.heal();
+        await().until(() -> running.get(NODES.get(2)).node().reachable().contains(NODES.get(1)));
+        assertThat(maps.get(2).get("a", Copies.QUORUM).join()).contains("1");
+    }
+
+    @Test
+    void aReadOfAllNodesSeesEveryWriteAndRepairsTheRest() {
         // Only the reads bring anything to a node that missed it.
         EventualMapOptions<String> seldom = OPTIONS.withSpreading(
                 MapOptions.DEFAULT.withSynchronization(Synchronization.SNAPSHOT, TimeUnit.HOURS.toMillis(1)));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the program of README's quick start, and the script that draws its diagram. */
+/** Runs README's programs, and the script that draws its diagram. */
 class ReadmeIT {
     private static final String DEV_ADDRESS = "localhost:7201";
     private static final String TRIAL_ADDRESS = "localhost:7111";
@@ -27,15 +27,16 @@ class ReadmeIT {
         String program = javaBlockWith("class FirstLock");
         assertThat(program).contains(DEV_ADDRESS);
         try (LocalCluster cluster = LocalCluster.start(1)) {
-            assertHoldsALock(program.replace(DEV_ADDRESS, cluster.clientAddresses()));
+            assertThat(outputOf("FirstLock.java", program.replace(DEV_ADDRESS, cluster.clientAddresses())))
+                    .containsPattern("^I hold token \\d+\\.");
         }
     }
 
     @Test
-    void theSameProgramEmbedsItsNode() throws Exception {
-        String embedding = javaBlockWith(TRIAL_ADDRESS).replace(TRIAL_ADDRESS, "localhost:" + LocalPorts.free());
-        assertHoldsALock(javaBlockWith("class FirstLock").replaceFirst(".*Session\\.connect.*", embedding));
-        assertThat(directory.resolve("trial-data")).isNotEmptyDirectory();
+    void theCounterKeepsItsStateOverARestart() throws Exception {
+        String program = javaBlockWith(TRIAL_ADDRESS).replace(TRIAL_ADDRESS, "localhost:" + LocalPorts.free());
+        assertThat(outputOf("Counter.java", program)).isEqualToIgnoringNewLines("1");
+        assertThat(outputOf("Counter.java", program)).isEqualToIgnoringNewLines("2");
     }
 
     private static String javaBlockWith(String text) throws IOException {
@@ -46,12 +47,12 @@ class ReadmeIT {
                 .substring("java".length());
     }
 
-    private void assertHoldsALock(String program) throws IOException {
-        Path source = Files.writeString(directory.resolve("FirstLock.java"), program);
+    private String outputOf(String file, String program) throws IOException {
+        Path source = Files.writeString(directory.resolve(file), program);
         try (JarProcess process = JarProcess.startSource(directory, source)) {
             Cli.Result result = process.awaitEnd();
             assertThat(result.exitCode()).as(result.err()).isZero();
-            assertThat(result.out()).containsPattern("^I hold token \\d+\\.");
+            return result.out();
         }
     }
 

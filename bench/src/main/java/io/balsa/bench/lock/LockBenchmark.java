@@ -32,7 +32,7 @@ public class LockBenchmark extends LoadBenchmark {
     @Param("CONTINUATION")
     public ClosedLoop.Client next;
 
-    /** Whether leases renew themselves and would wait for the lock, as in README's first example. */
+    /** Whether leases renew themselves and would wait for the lock, as in README's embedded example. */
     @Param("false")
     public boolean renewing;
 

@@ -37,7 +37,7 @@ public final class Host {
     }
 
     /** Runs a command to its end. */
-    static Result run(List<String> command) {
+    public static Result run(List<String> command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -105,6 +105,11 @@ public final class JarProcess implements AutoCloseable {
                 directory, Map.of(), List.of(), List.of("-cp", jar() + File.pathSeparator + classes, main), arguments);
     }
 
+    /** Starts {@code java} with these arguments. Its standard input stays open for {@link #type}. */
+    public static JarProcess startJava(Path directory, List<String> arguments) {
+        return launch(directory, Map.of(), List.of(), List.of(), arguments);
+    }
+
     private static JarProcess launch(
             Path directory,
             Map<String, String> environment,
@@ -166,6 +171,11 @@ public final class JarProcess implements AutoCloseable {
         try (JarProcess process = start(directory, List.of(arguments))) {
             return process.awaitEnd();
         }
+    }
+
+    /** Writes a line to standard input. */
+    public void type(String line) throws IOException {
+        process.outputWriter().append(line).append('\n').flush();
     }
 
     public void closeInput() {

@@ -1,0 +1,95 @@
+package io.balsa.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.server.support.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the manual's index is complete, and that its overviews name tests, classes and keys that exist. */
+class ManualTest {
+    private static final Map<String, List<Path>> SOURCES = new HashMap<>();
+
+    @BeforeAll
+    static void findSources() throws IOException {
+        for (String module :
+                List.of("raft", "statemachine", "lock", "discovery", "cap", "transaction", "verification/simulation")) {
+            try (Stream<Path> files = Files.walk(Repository.file(module + "/src"))) {
+                files.forEach(file -> SOURCES.computeIfAbsent(file.getFileName().toString(), name -> new ArrayList<>())
+                        .add(file));
+            }
+        }
+    }
+
+    @Test
+    void theIndexLinksToEveryPage() throws IOException {
+        assertThat(find("]\\(([^)#]+)", page("README.md")))
+                .containsAll(DocumentsTest.documents()
+                        .filter(page -> page.matches("docs/[^/]+") && !page.equals("docs/README.md"))
+                        .map(page -> page.substring("docs/".length()))
+                        .toList());
+    }
+
+    @Test
+    void eachGuaranteeNamesTestsThatExist() {
+        assertThat(find("(?s)\n### (.*?)(?=\n#|$)", page("guarantees.md")))
+                .isNotEmpty()
+                .allSatisfy(guarantee -> assertThat(find("`(\\w+Test#\\w+|[\\w-]+\\.txt)`", guarantee))
+                        .isNotEmpty()
+                        .allSatisfy(ManualTest::assertTestExists));
+    }
+
+    private static void assertTestExists(String test) {
+        int separator = test.indexOf('#');
+        if (separator < 0) {
+            assertThat(Repository.file("raft/src/test/resources/scripts/" + test))
+                    .exists();
+            return;
+        }
+        assertThat(SOURCES.get(test.substring(0, separator) + ".java")).as(test).anySatisfy(file -> assertThat(
+                        find("void (\\w+)\\(", Files.readString(file)))
+                .contains(test.substring(separator + 1)));
+    }
+
+    @Test
+    void theTopicsNameClassesAndKeysThatExist() {
+        String topics = section("concepts.md", "From topic to code");
+        assertClassesExist(topics);
+        String reference = page("configuration.md") + page("cap.md");
+        assertThat(find("`([a-z][a-z_.\\[\\]]+)`", topics)).isNotEmpty().allMatch(key -> reference.contains("`" + key));
+    }
+
+    @Test
+    void theGuardsOfIdentityAndTheirTestsExist() {
+        assertClassesExist(section("internals/mechanisms.md", "Guards of identity"));
+    }
+
+    private static void assertClassesExist(String text) {
+        assertThat(find("`([A-Z]\\w+)`", text)).isNotEmpty().allMatch(type -> SOURCES.containsKey(type + ".java"));
+    }
+
+    private static String section(String page, String heading) {
+        return find("(?s)# " + heading + "\n(.*?)\n#", page(page)).get(0);
+    }
+
+    private static String page(String name) {
+        return String.join("\n", Repository.lines("docs/" + name));
+    }
+
+    private static List<String> find(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+}

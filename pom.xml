@@ -555,6 +555,10 @@
               <include>io/balsa/raft/port/Verifiable.java</include>
               <include>io/balsa/raft/port/Verification.java</include>
               <include>io/balsa/raft/port/NodeStatus.java</include>
+              <include>io/balsa/raft/port/ClusterHealth.java</include>
+              <include>io/balsa/raft/port/Health.java</include>
+              <include>io/balsa/raft/port/NodeServices.java</include>
+              <include>io/balsa/raft/port/NodeState.java</include>
               <include>io/balsa/raft/port/NotReadyException.java</include>
               <include>io/balsa/raft/port/ReadConsistency.java</include>
               <include>io/balsa/raft/port/Responses.java</include>

@@ -40,6 +40,7 @@ module io.balsa.raft {
             io.balsa.lock,
             io.balsa.statemachine;
     exports io.balsa.raft.health to
+            io.balsa.cap,
             io.balsa.statemachine;
     exports io.balsa.raft.heap to
             io.balsa.lock,

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.cap.availability.DegradationStrategy;
 import io.balsa.cap.proto.CapAnswer;
 import io.balsa.cap.proto.CapRequest;
+import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
@@ -53,12 +54,15 @@ final class DefaultLevelReads {
             CapRequest request, long timeoutMillis, boolean isDegraded, RaftService node) {
         ByteString query = request.getValue();
         DegradationStrategy strategy = options.availability().degradation().strategy();
-        if (isDegraded && strategy != DegradationStrategy.READ_REPLICA) {
-            return CompletableFuture.completedFuture(
-                    strategy == DegradationStrategy.CACHE_ONLY
-                            ? fromCache(query)
-                            : new ClientResponse.Unavailable(
-                                    "the node is degraded, and its other backend serves no other processes"));
+        if (isDegraded && strategy == DegradationStrategy.CACHE_ONLY) {
+            return HealthReport.askReport(node)
+                    .thenApply(report -> report.filter(HealthReport::isOutvoted).isPresent()
+                            ? new ClientResponse.Unavailable(
+                                    "the node's cache comes from a state that differs from the majority; ask another node")
+                            : fromCache(query));
+        } else if (isDegraded && strategy != DegradationStrategy.READ_REPLICA) {
+            return CompletableFuture.completedFuture(new ClientResponse.Unavailable(
+                    "the node is degraded, and its other backend serves no other processes"));
         }
         ConsistencyLevel level =
                 isDegraded ? ConsistencyLevel.EVENTUAL : options.consistency().level();

@@ -3,6 +3,9 @@ package io.balsa.cap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.health.HealthReport;
+import io.balsa.raft.health.LeaderWarmup;
+import io.balsa.raft.health.ValidatorProbe;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.MemoryBudget;
@@ -26,7 +29,24 @@ class DegradedNodeTest {
     private final List<ClientRequest> served = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private ClientResponse answer = new ClientResponse.Answer(5, new byte[] {42});
+    private boolean isDiverged;
     private final RaftService node = request -> {
+        if (HealthReport.isRequest(request)) {
+            HealthReport report = new HealthReport(
+                    0,
+                    0,
+                    0,
+                    0,
+                    false,
+                    false,
+                    isDiverged,
+                    List.of(),
+                    ValidatorProbe.Sample.NONE,
+                    false,
+                    LeaderWarmup.Summary.NONE,
+                    false);
+            return CompletableFuture.completedFuture(new ClientResponse.Answer(0, report.encode()));
+        }
         served.add(request);
         return CompletableFuture.completedFuture(answer);
     };
@@ -123,6 +143,9 @@ class DegradedNodeTest {
         service.submit(UPKEEP);
         assertThat(served).containsExactly(UPKEEP);
         assertThat(text(service.submit(READ))).isEqualTo("6: 43");
+
+        isDiverged = true;
+        assertThat(text(withoutLevel.submit(READ))).contains("differs from the majority");
     }
 
     @Test

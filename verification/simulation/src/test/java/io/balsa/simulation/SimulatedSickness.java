@@ -188,11 +188,14 @@ public final class SimulatedSickness {
         group.require(leader.node.status().term() == term, "stability", "the leadership has moved again");
         for (SickMember member : group.members) {
             boolean mayHalt = member == victim && cell.symptom == Symptom.FAILS;
-            boolean isWell = member.node.health().findings().isEmpty()
+            List<String> findings = member.node.health().findings().stream()
+                    .map(finding -> finding.member() + " " + finding.part())
+                    .toList();
+            boolean isWell = findings.equals(victim.hasHalted() ? List.of(victim.id + " contact") : List.of())
                     && member.node.status().lastApplied()
                             == leader.node.status().commitIndex();
             group.require(
-                    member.hasHalted() ? mayHalt : isWell,
+                    member.hasHalted() ? mayHalt && findings.equals(List.of(victim.id + " halt")) : isWell,
                     "recovery",
                     member + " has not returned: " + member.node.health());
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class CheckedServicesTest {
+class NodeServicesTest {
     private final List<Runnable> checks = new ArrayList<>();
     private final CheckedServices services = new CheckedServices(NodeId.of("n1"), checks::add);
 

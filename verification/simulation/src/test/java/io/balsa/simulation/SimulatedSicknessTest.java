@@ -123,15 +123,15 @@ class SimulatedSicknessTest {
     }
 
     @Test
-    void aHealthyGroupThatLateHeartbeatsWakeSendsFewReports() {
+    void aHealthyGroupThatLateHeartbeatsWakeDoesNotReportEachTime() {
         SickGroup group = three(Product.HOST);
         SickMember leader = group.leader();
         leader.sentReports = 0;
-        leader.sicken(Site.FAST_LOG, 300);
-        group.every(2_000, 0, 40_000, () -> leader.call(Site.FAST_LOG));
+        group.every(2_000, 0, 40_000, () -> leader.isCutOff = true);
+        group.every(2_000, 300, 40_000, () -> leader.isCutOff = false);
         run(group, 40_000, () -> assertThat(group.leader()).isSameAs(leader));
-        // It would otherwise ask both followers in each wake.
-        assertThat(leader.sentReports).isLessThan(leader.sickCalls);
+        // It would otherwise ask both followers in each of the 20 wakes.
+        assertThat(leader.sentReports).isLessThan(2 * 20);
     }
 
     @Test

@@ -34,12 +34,21 @@ public final class CapStart implements AutoCloseable {
      * @throws IllegalArgumentException if the options do not fit the cluster
      */
     public void begin(CoordinationNode node) {
+        begin(node, 0);
+    }
+
+    /**
+     * Like {@link #begin(CoordinationNode)}, for a cluster that workers or other nodes have yet to join.
+     *
+     * @param listedNodes the number of nodes in the configuration, which count toward the replication factor
+     */
+    public void begin(CoordinationNode node, int listedNodes) {
         if (options.isEmpty()) {
             return;
         }
         data = CapData.open(node, options.get());
         warnOfUnusedOptions(options.get());
-        manager = Optional.of(EmbeddedCapNode.watch(node, options.get(), data.map(CapData::node)));
+        manager = Optional.of(EmbeddedCapNode.watch(node, options.get(), data.map(CapData::node), listedNodes));
         service.orElseThrow().chargeTo(node.memory());
         data.ifPresent(service.orElseThrow()::serve);
         service.orElseThrow().begin(manager.get());

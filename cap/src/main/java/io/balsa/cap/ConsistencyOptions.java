@@ -44,7 +44,9 @@ public record ConsistencyOptions(ConsistencyLevel level, int replicationFactor, 
     public void requireNodes(int nodes) {
         if (nodes < replicationFactor) {
             throw new IllegalArgumentException(CapKey.REPLICATION_FACTOR.path() + ": " + replicationFactor
-                    + " copies need as many nodes, but the cluster has " + nodes + "; add nodes, or lower it");
+                    + " copies need as many nodes, but the cluster has " + nodes
+                    + "; add nodes, or lower it, also where it is spelled "
+                    + String.join(" or ", CapKey.REPLICATION_FACTOR.aliases()));
         }
     }
 }

@@ -51,7 +51,11 @@ public final class EmbeddedCapNode implements CapNode {
      * @throws IllegalStateException if the node has a manager already
      */
     public static CapManager watch(CoordinationNode node, CapOptions options, Optional<GossipNode> maps) {
-        checkCopies(options.consistency(), node.members());
+        return watch(node, options, maps, 0);
+    }
+
+    static CapManager watch(CoordinationNode node, CapOptions options, Optional<GossipNode> maps, int listedNodes) {
+        checkCopies(options.consistency(), node.members(), listedNodes);
         MemberMessages messages = node.memberMessages();
         CapManager manager = CapManager.startUnchecked(
                 options, new EmbeddedCapNode(node, (member, message) -> messages.send(TOPIC, member, message), maps));
@@ -59,19 +63,21 @@ public final class EmbeddedCapNode implements CapNode {
         return manager;
     }
 
-    /** Workers have copies too. After a removal, the remaining nodes must still restart: their quorum has to add the replacement. */
-    private static void checkCopies(ConsistencyOptions options, Configuration members) {
+    /** Too few members must still start if their quorum has to add the others: listed nodes, or the replacement of a removed one. */
+    private static void checkCopies(ConsistencyOptions options, Configuration members, int listedNodes) {
         // A node that joins a cluster does not know its members yet.
         if (members.isEmpty()) {
             return;
         }
-        try {
-            options.requireNodes(members.members().size());
-        } catch (IllegalArgumentException tooFew) {
-            if (members.removed().isEmpty()) {
-                throw tooFew;
-            }
-            LOG.warn("{}", tooFew.getMessage());
+        int copies = members.members().size();
+        if (members.removed().isEmpty()) {
+            options.requireNodes(Math.max(copies, listedNodes));
+        }
+        if (copies < options.replicationFactor()) {
+            LOG.warn(
+                    "the replication factor is {}, but the number of copies is {} until more nodes have joined",
+                    options.replicationFactor(),
+                    copies);
         }
     }
 

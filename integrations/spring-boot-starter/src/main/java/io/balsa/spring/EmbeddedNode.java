@@ -131,7 +131,7 @@ final class EmbeddedNode implements AutoCloseable {
                 ? HostAndPort.parse(ownAddress().orElseThrow()).host()
                 : properties.bindAddress();
         List<Optional<OptionalParts.Part>> parts = List.of(
-                OptionalParts.cap(more.capKeys(), builder),
+                OptionalParts.cap(more.capKeys(), builder, properties.nodes().size()),
                 OptionalParts.healthChecks(more.healthCheck().withAliases(binder), listenHost),
                 OptionalParts.transactions(more.transactions().clusters(), TlsProperties.of(properties)));
         if (more.audit().file() != null) {

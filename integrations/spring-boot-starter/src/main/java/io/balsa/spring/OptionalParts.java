@@ -56,7 +56,7 @@ final class OptionalParts {
     }
 
     /** Also puts the checks of {@code cap} before the node's service. */
-    static Optional<Part> cap(Map<String, String> properties, CoordinationNode.Builder node) {
+    static Optional<Part> cap(Map<String, String> properties, CoordinationNode.Builder node, int listedNodes) {
         if (properties.isEmpty()) {
             return Optional.empty();
         }
@@ -64,7 +64,8 @@ final class OptionalParts {
                 .map(key -> "balsa." + key.substring(0, key.indexOf('.')))
                 .distinct()
                 .collect(Collectors.joining(" with "));
-        return ifPresent("io.balsa.cap.CapOptions", sections, "balsa-cap", () -> Cap.part(properties, node));
+        return ifPresent(
+                "io.balsa.cap.CapOptions", sections, "balsa-cap", () -> Cap.part(properties, node, listedNodes));
     }
 
     static boolean isPresent(String type) {
@@ -117,12 +118,12 @@ final class OptionalParts {
     }
 
     private static final class Cap {
-        static Part part(Map<String, String> properties, CoordinationNode.Builder builder) {
+        static Part part(Map<String, String> properties, CoordinationNode.Builder builder, int listedNodes) {
             CapStart cap = new CapStart(Optional.of(options(properties)));
             builder.clientService(cap::before);
             return node -> {
                 try {
-                    cap.begin(node);
+                    cap.begin(node, listedNodes);
                 } catch (RuntimeException e) {
                     cap.close();
                     throw e;

@@ -107,7 +107,7 @@ public final class ServeCommand implements Callable<Integer> {
                 CapStart cap = new CapStart(config.cap())) {
             CoordinationNode node = NodeStart.start(config, absentFounders, cap, audit, tracing.ofNode());
             try {
-                NodeStart.beginCap(cap, node);
+                NodeStart.beginCap(config, cap, node);
                 // Only now, or the node could be ready before it knows that it lacks the maps.
                 monitoring.show(node);
                 printReady(config, node, monitoring, Duration.ofNanos(System.nanoTime() - beganNanos));

@@ -168,9 +168,9 @@ public final class NodeStart {
     }
 
     /** Begins what the section {@code cap} describes. */
-    public static void beginCap(CapStart cap, CoordinationNode node) {
+    public static void beginCap(ServerConfig config, CapStart cap, CoordinationNode node) {
         try {
-            cap.begin(node);
+            cap.begin(node, config.nodes().size());
         } catch (IllegalArgumentException wrong) {
             throw new CommandFailure(ExitCode.CONFIGURATION, wrong.getMessage(), wrong);
         }

@@ -299,6 +299,14 @@ class DistributedSystemFileTest {
 
     @Test
     @Tag("slow")
+    void aWorkerCountsAsAReplicaBeforeItHasJoined() throws IOException {
+        start(Files.readString(EXAMPLE).replace("7103, role: coordinator", "7103, role: worker"));
+        assertThat(nodes.get(2).node().members().voters()).hasSize(2);
+        nodes.get(2).run("kv", "put", "greeting", "hello", "--timeout", "1m").succeeded();
+    }
+
+    @Test
+    @Tag("slow")
     void aNodeLogsTheKeysThatDoNotAffectIt() {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

@@ -24,7 +24,7 @@ public final class ServedNode implements AutoCloseable {
         cap = new CapStart(config.cap());
         node = NodeStart.start(config, List.of(), cap, audit, Optional.empty());
         port.show(node);
-        cap.begin(node);
+        NodeStart.beginCap(config, cap, node);
     }
 
     public static ServedNode start(Path file) {

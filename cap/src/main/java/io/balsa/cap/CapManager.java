@@ -12,9 +12,11 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.SystemClock;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -216,21 +218,25 @@ public final class CapManager implements AutoCloseable {
     }
 
     private Map<NodeId, PeerState> detect() {
-        Map<NodeId, PeerState> peers;
+        Collection<NodeId> voters = node.members();
+        Map<NodeId, PeerState> detected;
         List<Outgoing> messages;
         synchronized (detector) {
-            detector.setMembers(node.members());
+            // Voters respond only to each other, so a node without a vote judges them by its connections.
+            detector.setMembers(voters.contains(node.id()) ? voters : List.of());
             detector.tick(millis());
             messages = detector.takeMessages();
-            peers = detector.peers();
+            detected = detector.peers();
         }
         send(messages);
-        peers.replaceAll((member, state) -> {
-            if (watched.contains(member)) {
-                return state;
+        Map<NodeId, PeerState> peers = new TreeMap<>();
+        for (NodeId voter : voters) {
+            if (watched.contains(voter) && detected.containsKey(voter)) {
+                peers.put(voter, detected.get(voter));
+            } else if (!voter.equals(node.id())) {
+                peers.put(voter, node.isConnected(voter) ? PeerState.CONNECTED : PeerState.FAILED);
             }
-            return node.isConnected(member) ? PeerState.CONNECTED : PeerState.FAILED;
-        });
+        }
         return peers;
     }
 

@@ -74,6 +74,26 @@ class CapManagerTest {
         assertThat(cluster.state(1).cause()).isEqualTo(CapCause.AGREED);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"heartbeat", "ping", "gossip"})
+    void aChangeOfRoleIsNoPartition(String detection) {
+        SimulatedCluster cluster = new SimulatedCluster(4, CapOptionsTest.read(DETECTION, detection));
+        cluster.run(5);
+        cluster.workers.add(cluster.ids.get(0));
+        cluster.run(60);
+        assertThat(cluster.state(1).refusalOf(ConsistencyLevel.STRONG, true)).isEmpty();
+        cluster.workers.clear();
+        cluster.run(60);
+        for (int node = 1; node <= 4; node++) {
+            assertThat(cluster.modes(node)).isEmpty();
+        }
+
+        cluster.workers.add(cluster.ids.get(0));
+        cluster.cutOff(1);
+        cluster.run(5);
+        assertThat(cluster.state(1).hasQuorum()).isFalse();
+    }
+
     @Test
     void theMajorityDegradesOnlyWhereEachNodeIsWatched() {
         SimulatedCluster heartbeats = new SimulatedCluster(5, CapOptionsTest.read(DETECTION, "heartbeat"));

@@ -19,6 +19,7 @@ final class SimulatedCluster implements Clock {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     final List<NodeId> ids;
+    final Set<NodeId> workers = new TreeSet<>();
     final Map<NodeId, CapManager> managers = new TreeMap<>();
     final Map<NodeId, List<CapEvent>> events = new TreeMap<>();
     /** What the managers asked their nodes to do. */
@@ -125,7 +126,7 @@ final class SimulatedCluster implements Clock {
 
         @Override
         public Collection<NodeId> members() {
-            return ids;
+            return ids.stream().filter(member -> !workers.contains(member)).toList();
         }
 
         @Override

@@ -58,13 +58,17 @@ public final class CapStart implements AutoCloseable {
         if (options.strategy() == CapStrategy.AP) {
             return;
         }
+        if (options.consistency().level() != ConsistencyLevel.STRONG) {
+            LOG.info(
+                    "consistency.level applies to the balsa command and CapSession; other clients choose the level of each read");
+        }
         if (options.consistency().write() == Copies.ONE) {
             LOG.warn(
                     "write_consistency: one affects only maps, with cap.strategy ap; locks and keys are always written to a quorum");
         }
         if (options.consistency().read() == Copies.ONE) {
             LOG.warn(
-                    "read_consistency: one affects only maps, with cap.strategy ap; keys are read at consistency.level");
+                    "read_consistency: one affects only maps, with cap.strategy ap; for keys, choose a consistency level");
         }
         if (CapData.isNeeded(options.rules())) {
             return;

@@ -64,11 +64,11 @@ public final class ConfigSections {
                 collect(path + ".", entry.getValueNode(), prefix, skipped, values);
             } else if (path.startsWith(prefix)) {
                 String key = path.substring(prefix.length());
-                if (!skipped.contains(key.split("\\.", 2)[0])
-                        && values.put(
-                                        key,
-                                        EnvironmentReferences.resolve(text(path, entry.getValueNode()), System::getenv))
-                                != null) {
+                if (skipped.contains(key.split("\\.", 2)[0])) {
+                    continue;
+                }
+                String value = EnvironmentReferences.resolve(text(path, entry.getValueNode()), System::getenv);
+                if (values.put(key, value) != null) {
                     throw new IllegalArgumentException(path + ": given twice");
                 }
             }

@@ -301,8 +301,8 @@ final class ConfigTree {
             found = "nothing";
         } else if (node instanceof MappingNode) {
             found = "a mapping";
-        } else if (node instanceof SequenceNode) {
-            found = "a list";
+        } else if (node instanceof SequenceNode list) {
+            found = list.getValue().isEmpty() ? "an empty list" : "a list";
         } else if (node instanceof ScalarNode scalar && PLAIN_TAGS.contains(scalar.getTag())) {
             found = Spelling.hasSecrets(path) ? "a text" : "'" + scalar.getValue() + "'";
         }

@@ -336,6 +336,7 @@ class DistributedSystemFileTest {
             assertThat(log.list.toString())
                     .contains(
                             "fromFile: network.retry.backoff",
+                            "consistency.level applies",
                             "write_consistency: one affects",
                             "read_consistency: one affects",
                             "data_sync_strategy");

@@ -51,6 +51,14 @@ tests:
       - {series: 'balsa_raft_leader_known{cluster="c",node="n2"}', values: '0x80'}
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="BalsaHasNoLeader"}', value: 1}]}
+  - name: a failing service on a host of several groups
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",group="a",node="n1",part="service"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",group="b",node="n1",part="service"}', values: '1x80'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="BalsaMemberIsSlow"}', value: 1}]}
   - name: a group without a leader beside a healthy one
     interval: 15s
     input_series:

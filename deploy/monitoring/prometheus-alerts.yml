@@ -45,9 +45,9 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} is halted, hung, behind or corrupt ({{ $labels.part }})"
           description: "It can't stand in for another node. balsa health and its log say what to do."
-      # The other parts have rules of their own.
+      # The other parts have rules of their own. What the groups of a host share raises one alert for all of them.
       - alert: BalsaMemberIsSlow
-        expr: balsa_health{part!~"leader|contact|network|state|certificate"} == 1
+        expr: balsa_health{part!~"leader|contact|network|state|certificate|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -91,6 +91,20 @@ public final class HealthVerdict {
                                 : Optional.empty()));
     }
 
+    /** A member that has halted or was closed knows nothing of the others, so it blames none of them. */
+    public static ClusterHealth seenByStopped(NodeStatus own, List<Health.Finding> findings) {
+        List<NodeId> voters = own.configuration().allVoters();
+        String problem = first(findings, own.id(), Health.Finding::isProblem)
+                .orElse("node " + own.id() + " was closed: ask another member");
+        return new ClusterHealth(
+                Optional.empty(),
+                voters.size(),
+                0,
+                failureTolerance(own.configuration(), voters),
+                List.of(problem),
+                List.of());
+    }
+
     /** A node with a full port still votes and serves the clients that it has, so it does not lower the failure tolerance. */
     private static ClusterHealth judge(
             NodeStatus best,

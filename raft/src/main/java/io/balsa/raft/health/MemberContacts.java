@@ -35,6 +35,11 @@ public final class MemberContacts {
         return heard;
     }
 
+    /** Whether there is no leader, or one so new that it has named none of the members that elected it. */
+    public synchronized boolean awaitsLeader(long nowNanos) {
+        return heard.isEmpty() || (heard.size() == 1 && nowNanos - electedNanos < GRACE_NANOS);
+    }
+
     /** Those of some members that the leader has missed for more than a moment. */
     public synchronized Set<NodeId> silent(List<NodeId> members, long nowNanos) {
         return heard.isEmpty() || nowNanos - electedNanos < GRACE_NANOS

@@ -12,6 +12,7 @@ import io.balsa.raft.health.MemberRules;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Reading;
 import io.balsa.raft.health.ZoneRule;
+import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Health;
@@ -46,6 +47,8 @@ final class HealthView implements HostMonitor.Member {
         this.contacts = driver.health().contacts;
         this.host = description.monitor;
         this.clock = description.clock;
+        // A host first needs these rules when it loses a leader, which a full heap may cause.
+        FullHeap.prepare(MemberRules.class);
         this.description = description;
     }
 
@@ -147,7 +150,11 @@ final class HealthView implements HostMonitor.Member {
 
     ClusterHealth verdict() {
         NodeStatus status = node.status();
-        Set<NodeId> heard = status.leader().isEmpty() && life.isRunning() ? node.reachableMembers() : contacts.heard();
+        if (life.hasStopped()) {
+            return HealthVerdict.seenByStopped(status, health().findings());
+        }
+        boolean awaitsLeader = status.leader().isEmpty() || contacts.awaitsLeader(clock.nanoTime());
+        Set<NodeId> heard = awaitsLeader && life.isRunning() ? node.reachableMembers() : contacts.heard();
         return HealthVerdict.seenBy(status, heard, health().findings());
     }
 

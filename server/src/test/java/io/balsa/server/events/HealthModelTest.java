@@ -191,6 +191,7 @@ class HealthModelTest {
         RaftNode closed = trio.raft(1);
         trio.stop(1);
         assertThat(closed.nodeState().status()).isEqualTo(NodeState.Status.STOPPED);
+        assertThat(closed.clusterHealth().problems()).singleElement().asString().contains(trio.name(1), "was closed");
     }
 
     /** A finding of the last member, which the first one reports too. */

@@ -114,6 +114,33 @@ class GroupRolloutTest extends GroupFixture {
     }
 
     @Test
+    void newVotersBootstrapNothingBesideAMemberThatTheyListAsAWorker() {
+        start(node(0, "v")).awaitReady(TIMEOUT);
+        for (RaftGroup.Builder<Words> builder : List.of(node(1, "wv"), automatic(2, "w-v"), node(3, "w--vv"))) {
+            assertThat(start(builder).status().voters()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theOnlyVoterHandsOverToANewOneAndBecomesItsWorker() throws Exception {
+        try (StatefulSetModel set = new StatefulSetModel(Policy.PARALLEL, data, this::startPod)) {
+            set.apply("v", 1);
+            set.apply("wv", 2);
+            set.awaitMembers("wv");
+        }
+    }
+
+    @Test
+    void anOperatorCannotPromoteAWorker() {
+        RaftGroup<Words> voter = start(node(0, "vw"));
+        RaftGroup<Words> worker = start(node(1, "vw"));
+        worker.awaitReady(TIMEOUT);
+        assertThatThrownBy(() -> get(voter.changeMembers(new MembershipChange.Promote(worker.id()))))
+                .hasMessageContaining("n1 is a worker");
+    }
+
+    @Test
     void impossibleListsAreRejected() {
         assertThatThrownBy(node(0, "ww")::start).hasMessageContaining("at least one voter");
         assertThatThrownBy(() -> node(0, "v").worker("n0", "127.0.0.1:1")).hasMessageContaining("list it once");

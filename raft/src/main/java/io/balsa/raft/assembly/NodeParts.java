@@ -60,6 +60,8 @@ public final class NodeParts implements AutoCloseable {
     private NettyTransport transport;
     /** Present if a directory with data got its mark for this start early, to ask the peers about its removal. */
     private Optional<Lineage> probedWith = Optional.empty();
+    /** Whether this node has no data, and has learned before its start that the cluster exists. */
+    private boolean mustJoin;
 
     /**
      * Opens a node's data directory.
@@ -111,9 +113,14 @@ public final class NodeParts implements AutoCloseable {
                 !hasData && (settings.onlyJoins() || !opened.id().equals(name)));
         Map<NodeId, HostAndPort> peers = settings.checkedMembers();
         peers.remove(name);
-        NameProbe probe = new NameProbe(self, own, list(), hasData, tls.get(), threads);
+        // A bootstrap asks only the voters, so it would overlook a cluster of nodes that this list has as workers.
+        boolean listsWorkers = !settings.workers().isEmpty();
+        NodeList list = new NodeList(list().names(), settings.followsList || listsWorkers);
+        NameProbe probe = new NameProbe(self, own, list, hasData, tls.get(), threads);
         if (!hasData) {
-            return probe.isTaken(peers.values()) ? opened.onNewDisk() : opened;
+            boolean isTaken = probe.isTaken(peers.values());
+            mustJoin = listsWorkers && probe.hasFoundCluster();
+            return isTaken ? opened.onNewDisk() : opened;
         }
         peers.keySet().removeAll(settings.workers());
         if (probe.isRemoved(peers.values(), opened.openKnownPeers())) {
@@ -209,10 +216,13 @@ public final class NodeParts implements AutoCloseable {
         policy.setRejoinsByRestart(
                 probedWith.isPresent() && !settings.voters().keySet().equals(Set.of(name)));
         transport.setMemberCommands(policy);
+        RaftNode.Builder builder = settings.describe(RaftNode.builder(id));
+        if (mustJoin) {
+            builder.initialConfiguration(Configuration.EMPTY);
+        }
         RaftNode node = keep(
                 "node",
-                ofDirectory(description.apply(settings.describe(RaftNode.builder(id))
-                                .log(storage.log())
+                ofDirectory(description.apply(builder.log(storage.log())
                                 .hardState(storage.hardState())
                                 .snapshots(storage.snapshots())
                                 .transport(transport)

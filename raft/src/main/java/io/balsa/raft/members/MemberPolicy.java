@@ -1,11 +1,14 @@
 package io.balsa.raft.members;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberCommands;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Which changes a node makes by itself while it leads, and what its messages therefore tell an operator. Thread-safe. */
 public final class MemberPolicy implements MemberCommands {
@@ -17,6 +20,7 @@ public final class MemberPolicy implements MemberCommands {
     private final boolean followsList;
     private final MemberCommands manual;
     private volatile Optional<String> pending = Optional.empty();
+    private final Set<NodeId> announcedWorkers = ConcurrentHashMap.newKeySet();
     private volatile boolean awaitsShrink;
     private volatile boolean rejoinsByRestart;
 
@@ -41,6 +45,23 @@ public final class MemberPolicy implements MemberCommands {
     /** Whether this node's list has a worker of that name. */
     public boolean isWorker(NodeId id) {
         return workers.contains(id.name());
+    }
+
+    /** Notes whether a peer's own list has it as a worker. */
+    void noteRole(NodeId peer, Announcement list) {
+        if (list.workers().contains(peer.name())) {
+            announcedWorkers.add(peer);
+        } else {
+            announcedWorkers.remove(peer);
+        }
+    }
+
+    /** Why an operator may not make this change: it would promote a worker. */
+    public Optional<String> objectionTo(MembershipChange change) {
+        return change instanceof MembershipChange.Promote promote && announcedWorkers.contains(promote.id())
+                ? Optional.of(promote.id() + " is a worker, so it stays a learner; to let it vote, change its role in "
+                        + names.list + " of all nodes, and restart them")
+                : Optional.empty();
     }
 
     /** Whether a removed node that lists itself sets its data aside when it starts, and rejoins. */

@@ -76,7 +76,10 @@ public final class MemberReconciler {
     /** Takes what a peer has broadcast. Never blocks. */
     public void received(NodeId from, byte[] bytes) {
         if (policy.followsList() || policy.isWorker(from)) {
-            Announcement.decode(bytes).ifPresent(list -> announcements.put(from, new Received(list, clock.nanoTime())));
+            Announcement.decode(bytes).ifPresent(list -> {
+                policy.noteRole(from, list);
+                announcements.put(from, new Received(list, clock.nanoTime()));
+            });
         }
     }
 

@@ -35,6 +35,7 @@ public final class NameProbe {
     private final Tls tls;
     private final NetworkThreads threads;
     private final CompletableFuture<Boolean> isTaken = new CompletableFuture<>();
+    private volatile boolean hasFoundCluster;
 
     /** A probe with the handshake that the node itself would send. */
     public NameProbe(
@@ -62,6 +63,11 @@ public final class NameProbe {
                         reply -> reply.getVerdict() == HelloReply.Verdict.OTHER_DIRECTORY
                                 || reply.getVerdict() == HelloReply.Verdict.REMOVED,
                         Integer.MAX_VALUE));
+    }
+
+    /** After {@link #isTaken}: whether a peer belongs to a cluster in which this node is no voter. Peers tell only a node that would join. */
+    public boolean hasFoundCluster() {
+        return hasFoundCluster;
     }
 
     /**
@@ -136,6 +142,9 @@ public final class NameProbe {
 
         @Override
         public ChannelHandler onWelcome(ChannelHandlerContext context, Handshake.Welcome welcome) {
+            if (welcome.reply().getAdded()) {
+                hasFoundCluster = true;
+            }
             if (missingWelcomes.decrementAndGet() == 0) {
                 isTaken.complete(false);
             }

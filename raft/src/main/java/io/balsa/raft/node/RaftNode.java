@@ -8,6 +8,7 @@ import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Clock;
@@ -197,8 +198,16 @@ public final class RaftNode implements RaftService, AutoCloseable {
         return names.refuse(request)
                 .or(() -> AddressCheck.refuse(id, resolved, members, description.transport))
                 .or(() -> machinery.rivals.reject(resolved))
+                .or(() -> rejectByPolicy(resolved))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> machinery.admission.administer(resolved, observed.term()));
+    }
+
+    private Optional<ClientResponse> rejectByPolicy(ClientRequest request) {
+        return request instanceof ClientRequest.ChangeMembership change
+                        && description.memberCommands instanceof MemberPolicy policy
+                ? policy.objectionTo(change.change()).map(reason -> new ClientResponse.Refused(false, reason))
+                : Optional.empty();
     }
 
     /**

@@ -138,6 +138,8 @@ class GroupRolloutTest extends GroupFixture {
         worker.awaitReady(TIMEOUT);
         assertThatThrownBy(() -> get(voter.changeMembers(new MembershipChange.Promote(worker.id()))))
                 .hasMessageContaining("n1 is a worker");
+        assertThatThrownBy(() -> get(voter.changeMembers(new MembershipChange.Replace(voter.id(), worker.id()))))
+                .hasMessageContaining("n1 is a worker");
     }
 
     @Test

@@ -58,6 +58,11 @@ public final class MemberPolicy implements MemberCommands {
 
     /** Why an operator may not make this change: it would promote a worker. */
     public Optional<String> objectionTo(MembershipChange change) {
+        if (change instanceof MembershipChange.Replace replace) {
+            // A voter that has lost its data first takes its former place, whatever its role is to be.
+            boolean isRejoin = replace.voter().name().equals(replace.learner().name());
+            return isRejoin ? Optional.empty() : objectionTo(new MembershipChange.Promote(replace.learner()));
+        }
         return change instanceof MembershipChange.Promote promote && announcedWorkers.contains(promote.id())
                 ? Optional.of(promote.id() + " is a worker, so it stays a learner; to let it vote, change its role in "
                         + names.list + " of all nodes, and restart them")

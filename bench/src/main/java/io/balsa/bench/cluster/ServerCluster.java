@@ -39,6 +39,9 @@ public final class ServerCluster implements AutoCloseable {
     /** Takes the launcher as {@code $0}, and then the jar and its arguments. */
     private static final String LAUNCH = ". \"$0\"; find_java; run_jar \"$@\"";
 
+    /** Otherwise a server would give its warm heap back while other products warm up, which never happens under load. */
+    private static final String KEEP_HEAP = "-XX:G1PeriodicGCInterval=0";
+
     private static final int NODES = 3;
     private static final String USER = "application";
     private static final String HOST = "127.0.0.1";
@@ -158,7 +161,8 @@ public final class ServerCluster implements AutoCloseable {
 
     private static List<String> commandOf(Path jar, String... arguments) {
         String javaHome = System.getProperty("java.home");
-        String flags = (System.getProperty(FLAGS_PROPERTY, "") + ServerProfilers.serverFlags()).strip();
+        String flags =
+                (KEEP_HEAP + " " + System.getProperty(FLAGS_PROPERTY, "") + ServerProfilers.serverFlags()).strip();
         String launcher = System.getProperty(
                 LAUNCHER_PROPERTY,
                 System.getProperty(JAR_PROPERTY) == null ? inCheckout("src/dist/lib/java.sh") : null);
@@ -171,7 +175,7 @@ public final class ServerCluster implements AutoCloseable {
                     "sh", "-c", LAUNCH, Path.of(launcher).toAbsolutePath().toString()));
         } else {
             command.add(Path.of(javaHome, "bin", "java").toString());
-            command.addAll(flags.isEmpty() ? List.of() : List.of(flags.split(" +")));
+            command.addAll(List.of(flags.split(" +")));
             command.add("-jar");
         }
         command.add(jar.toString());

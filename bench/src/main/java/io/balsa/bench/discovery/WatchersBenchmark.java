@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 
@@ -53,8 +55,15 @@ public class WatchersBenchmark extends RegistryBenchmark {
                 }
             });
         }
-        listed.acquire(watchers);
+        awaitAll(listed);
         return new Window(1);
+    }
+
+    /** A lost notification fails this trial, instead of stopping the whole run. */
+    private void awaitAll(Semaphore notified) throws InterruptedException, TimeoutException {
+        if (!notified.tryAcquire(watchers, 2, TimeUnit.MINUTES)) {
+            throw new TimeoutException("only " + notified.availablePermits() + " watchers were notified in 2 minutes");
+        }
     }
 
     private void count(ServiceUpdate update) {
@@ -79,9 +88,9 @@ public class WatchersBenchmark extends RegistryBenchmark {
         number = next;
         registering.register(instance.withVersion(String.valueOf(next)));
         try {
-            told.acquire(watchers);
+            awaitAll(told);
             completion.done(null);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException | TimeoutException e) {
             completion.done(e);
         }
     }

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 /** The tables of a run. */
 public final class Tables {
     static final String MARKS =
-            "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit. § While it waited for its turn, it used over 10 % of a core, which may have slowed the others.";
+            "± is a 95 % confidence interval over the rounds; with one round it covers only the iterations, and not how JVMs differ.\n"
+                    + "† The warm-up reached its time limit before the rate was flat and the JIT compilers were idle. ‡ The client or adapter used more CPU time than the servers, so it may be the limit. § While it waited for its turn, it used over 10 % of a core, which may have slowed the others.";
     static final String LEGEND =
-            "For rates, a ratio below 1 means that Balsa is slower. At a fixed arrival rate it compares p50, so below 1 Balsa is quicker. ± is a 95 % confidence interval over the rounds; with one round it covers only the iterations, and not how JVMs differ.\n"
+            "For rates, a ratio below 1 means that Balsa is slower. At a fixed arrival rate it compares p50, so below 1 Balsa is quicker. "
                     + MARKS;
 
     private static final Map<String, String> TITLES = Map.ofEntries(

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class Window implements ClosedLoop {
     private static final long LOOK_NANOS = 100_000_000;
 
-    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long DRAIN_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private final int outstanding;
     private final AtomicInteger underWay = new AtomicInteger();

@@ -22,6 +22,9 @@ import org.openjdk.jmh.annotations.Param;
 public abstract class RegistryBenchmark extends LoadBenchmark {
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
+    /** As long as Balsa's sessions here. By default, 256 instances would send 100 heartbeats per second, also during other turns. */
+    private static final Duration TTL = Duration.ofMinutes(10);
+
     @Param({"NATIVE", "REDIS", "ZOOKEEPER", "CONSUL"})
     public Backend backend;
 
@@ -35,12 +38,12 @@ public abstract class RegistryBenchmark extends LoadBenchmark {
                     case REDIS, THREE_REDIS ->
                         RedisDiscovery.connect(
                                 RedisURI.create(servers.address()),
-                                RedisDiscoveryOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
+                                RedisDiscoveryOptions.defaults().withTtl(TTL).withRequestTimeout(REQUEST_TIMEOUT),
                                 DiscoveryOptions.defaults());
                     case CONSUL ->
                         ConsulDiscovery.connect(
                                 servers.address(),
-                                ConsulDiscoveryOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT),
+                                ConsulDiscoveryOptions.defaults().withTtl(TTL).withRequestTimeout(REQUEST_TIMEOUT),
                                 DiscoveryOptions.defaults());
                     case ZOOKEEPER ->
                         ZooKeeperDiscovery.connect(

@@ -63,6 +63,7 @@ module io.balsa.raft {
             io.balsa.statemachine;
     exports io.balsa.raft.storage to
             io.balsa.simulation,
+            io.balsa.spring,
             io.balsa.statemachine;
     exports io.balsa.raft.verify to
             io.balsa.statemachine;

@@ -38,6 +38,7 @@ final class Sessions {
         Duration patience = properties.waitForCluster();
         String addresses = node.isPresent() ? "" : ClientAddresses.of(properties);
         if (node.isEmpty() && "auto".equalsIgnoreCase(environment.getProperty("balsa.mode"))) {
+            UnlistedVoterCheck.run(properties, environment);
             LOG.info(
                     "balsa.node-id ({}) is not one of balsa.nodes, so this instance is a client of {}",
                     properties.nodeId(),

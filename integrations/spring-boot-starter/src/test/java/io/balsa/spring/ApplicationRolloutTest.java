@@ -2,9 +2,12 @@ package io.balsa.spring;
 
 import static io.balsa.testrules.StatefulSetModel.named;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.storage.OwnListEntry;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.Session;
@@ -36,11 +39,15 @@ class ApplicationRolloutTest {
     private Path directory;
 
     private Application start(String mode, int ordinal, String list, Path volume) {
+        return start(mode, ordinal, list, volume, ports.get(MAX_PODS + ordinal));
+    }
+
+    private Application start(String mode, int ordinal, String list, Path volume, int clientPort) {
         TestPropertyValues values = TestPropertyValues.of(
                 "balsa.mode=" + mode,
                 "balsa.node-id=n" + ordinal,
                 "balsa.data-directory=" + volume,
-                "balsa.client-port=" + ports.get(MAX_PODS + ordinal),
+                "balsa.client-port=" + clientPort,
                 "balsa.follow-node-list=true",
                 "balsa.restore-lost-nodes=true",
                 "balsa.workers=" + String.join(",", named(list, 'w')),
@@ -103,6 +110,36 @@ class ApplicationRolloutTest {
             // Without a quorum, closing a session would wait for its timeout.
             for (int i = 0; i < MAX_PODS; i++) {
                 ((Application) set.pod(i)).session().close();
+            }
+        }
+    }
+
+    /** Earlier versions stored no list entry. */
+    @Test
+    @Tag("full")
+    void anUnlistedInstanceWithoutAListEntryBecomesAClientOnlyIfItNoLongerVotes() {
+        Path volume = directory.resolve("n1");
+        int portOfFirst = ports.get(MAX_PODS);
+        try (var first = start("auto", 0, "vv", directory.resolve("n0")).context()) {
+            try (var second = start("auto", 1, "vv", volume).context()) {
+                second.getBean(CoordinationNode.class).awaitReady(TestTimeouts.DEFAULT);
+            }
+            OwnListEntry.delete(volume);
+            assertThatThrownBy(() -> start("auto", 1, "v", volume, portOfFirst).stop())
+                    .hasStackTraceContaining("still votes");
+
+            try (var restarted = start("auto", 1, "v", volume).context()) {
+                CoordinationNode leaving = restarted.getBean(CoordinationNode.class);
+                leaving.awaitReady(TestTimeouts.DEFAULT);
+                restarted.getBean(Session.class).close();
+                first.getBean(CoordinationNode.class)
+                        .changeMembership(new MembershipChange.Remove(leaving.id()))
+                        .join();
+            }
+            OwnListEntry.delete(volume);
+            try (var client = start("auto", 1, "v", volume, portOfFirst).context()) {
+                assertThat(client.getBeansOfType(CoordinationNode.class)).isEmpty();
+                client.getBean(Session.class).keyValues().put("tea", "green");
             }
         }
     }

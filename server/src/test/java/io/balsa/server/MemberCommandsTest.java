@@ -90,6 +90,48 @@ class MemberCommandsTest {
         }
     }
 
+    @Test
+    void addingANodeThatTheLeaderHasAddedSucceedsWithAnotherSpelling() {
+        try (CoordinationNode n1 = builder("n1").followMemberList().start();
+                CoordinationNode n2 = builder("n2")
+                        .member("n2", second)
+                        .followMemberList()
+                        .join()
+                        .start()) {
+            n2.awaitReady(JarProcess.PATIENCE);
+            run(n1, "member", "add", "n2", second.replace("127.0.0.1", "localhost"), "--timeout", "30s")
+                    .succeeded();
+            assertThat(run(n1, "member", "add", "n2", first).err()).contains("n2 is a member already, at " + second);
+            run(n1, "member", "promote", "n2", "--timeout", "30s").succeeded();
+        }
+    }
+
+    @Test
+    void restoringAWorkerThatHasRejoinedSucceeds(@TempDir Path directory) {
+        try (CoordinationNode n1 = builder("n1").worker("n2", second).start()) {
+            try (CoordinationNode n2 = worker(directory.resolve("former"))) {
+                n2.awaitReady(JarProcess.PATIENCE);
+            }
+            run(n1, "member", "remove", "n2", "--timeout", "30s").succeeded();
+            try (CoordinationNode back = worker(directory.resolve("new"))) {
+                back.awaitReady(JarProcess.PATIENCE);
+                assertThat(run(n1, "member", "restore", "n2", "--timeout", "30s")
+                                .succeeded())
+                        .startsWith("n2 is a worker again");
+                assertThat(n1.members().learners()).containsExactly(back.id());
+            }
+        }
+    }
+
+    private CoordinationNode worker(Path data) {
+        return CoordinationNode.builder("n2")
+                .clusterId("members")
+                .member("n1", first)
+                .worker("n2", second)
+                .dataDirectory(data)
+                .start();
+    }
+
     private CoordinationNode learner(Path data) {
         return node("n2", second, data).member("n1", first).join().start();
     }

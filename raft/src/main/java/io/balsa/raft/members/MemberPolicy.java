@@ -6,12 +6,15 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.MemberCommands;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Which changes a node makes by itself while it leads, and what its messages therefore tell an operator. Thread-safe. */
 public final class MemberPolicy implements MemberCommands {
+    /** Part of the response to the promotion of a worker. The command line recognizes it, also from other versions. */
+    public static final String IS_A_WORKER = " is a worker, so it stays a learner";
+
     final boolean restoresLost;
     final SettingNames names;
     /** The names of those in this node's list. */
@@ -20,7 +23,9 @@ public final class MemberPolicy implements MemberCommands {
     private final boolean followsList;
     private final MemberCommands manual;
     private volatile Optional<String> pending = Optional.empty();
-    private final Set<NodeId> announcedWorkers = ConcurrentHashMap.newKeySet();
+    /** For each peer that has announced its list, whether it is a worker there. */
+    private final Map<NodeId, Boolean> announcedAsWorker = new ConcurrentHashMap<>();
+
     private volatile boolean awaitsShrink;
     private volatile boolean rejoinsByRestart;
 
@@ -49,11 +54,17 @@ public final class MemberPolicy implements MemberCommands {
 
     /** Notes whether a peer's own list has it as a worker. */
     void noteRole(NodeId peer, Announcement list) {
-        if (list.workers().contains(peer.name())) {
-            announcedWorkers.add(peer);
-        } else {
-            announcedWorkers.remove(peer);
-        }
+        announcedAsWorker.put(peer, list.workers().contains(peer.name()));
+    }
+
+    /** Lets a request to add a node succeed if a leader was faster, however it spells the address. The learner keeps the one that it has. */
+    public MembershipChange resolve(MembershipChange change, Configuration members) {
+        return change instanceof MembershipChange.AddLearner add
+                        && members.isLearner(add.id())
+                        && announcedAsWorker.containsKey(add.id())
+                        && !members.addresses().containsValue(add.address())
+                ? new MembershipChange.AddLearner(add.id(), members.addresses().getOrDefault(add.id(), ""))
+                : change;
     }
 
     /** Why an operator may not make this change: it would promote a worker. */
@@ -63,9 +74,9 @@ public final class MemberPolicy implements MemberCommands {
             boolean isRejoin = replace.voter().name().equals(replace.learner().name());
             return isRejoin ? Optional.empty() : objectionTo(new MembershipChange.Promote(replace.learner()));
         }
-        return change instanceof MembershipChange.Promote promote && announcedWorkers.contains(promote.id())
-                ? Optional.of(promote.id() + " is a worker, so it stays a learner; to let it vote, change its role in "
-                        + names.list + " of all nodes, and restart them")
+        return change instanceof MembershipChange.Promote promote && announcedAsWorker.getOrDefault(promote.id(), false)
+                ? Optional.of(promote.id() + IS_A_WORKER + "; to let it vote, change its role in " + names.list
+                        + " of all nodes, and restart them")
                 : Optional.empty();
     }
 

@@ -194,13 +194,20 @@ public final class RaftNode implements RaftService, AutoCloseable {
         }
         Configuration members = observed.configuration();
         MemberNames names = new MemberNames(members, description.transport);
-        ClientRequest resolved = names.resolve(request);
+        ClientRequest resolved = resolveByPolicy(names.resolve(request), members);
         return names.refuse(request)
                 .or(() -> AddressCheck.refuse(id, resolved, members, description.transport))
                 .or(() -> machinery.rivals.reject(resolved))
                 .or(() -> rejectByPolicy(resolved))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> machinery.admission.administer(resolved, observed.term()));
+    }
+
+    private ClientRequest resolveByPolicy(ClientRequest request, Configuration members) {
+        return request instanceof ClientRequest.ChangeMembership change
+                        && description.memberCommands instanceof MemberPolicy policy
+                ? new ClientRequest.ChangeMembership(policy.resolve(change.change(), members))
+                : request;
     }
 
     private Optional<ClientResponse> rejectByPolicy(ClientRequest request) {

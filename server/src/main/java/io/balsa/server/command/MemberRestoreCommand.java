@@ -4,6 +4,7 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.DurationFormat;
@@ -85,7 +86,15 @@ final class MemberRestoreCommand extends OperatorCommand {
                             + "` lets it vote");
         } else {
             // It was removed. An earlier run of this command may have added the learner already.
-            change(new MembershipChange.Promote(learner));
+            try {
+                change(new MembershipChange.Promote(learner));
+            } catch (CommandFailure e) {
+                // The status does not say which learners are workers.
+                if (!e.getMessage().contains(MemberPolicy.IS_A_WORKER)) {
+                    throw e;
+                }
+                return done(name, "is a worker again, and gets all data from the others");
+            }
         }
         return done(name, "has all data again, and votes");
     }

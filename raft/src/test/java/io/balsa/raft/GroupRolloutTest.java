@@ -83,6 +83,25 @@ class GroupRolloutTest extends GroupFixture {
         }
     }
 
+    /** A new leader completes a demotion as a removal. */
+    @Test
+    @Tag("full")
+    void aShrinkCompletesIfALeavingVoterIsRemovedInsteadOfDemoted() throws Exception {
+        for (Policy policy : Policy.values()) {
+            try (StatefulSetModel set = new StatefulSetModel(policy, data.resolve(policy.name()), this::startPod)) {
+                set.bootstrap();
+                set.apply("vvvvv", 5);
+                set.awaitMembers("vvvvv");
+                set.apply("vvv", 5);
+                GroupPod removed = (GroupPod) set.pod(3);
+                get(((GroupPod) set.pod(0)).group.changeMembers(new MembershipChange.Remove(removed.group.id())));
+                await(() -> removed.group.status().exclusion().isPresent());
+                set.scale(3);
+                set.awaitMembers("vvv");
+            }
+        }
+    }
+
     @Test
     void aWorkerCountsNeitherForTheBootstrapNorForTheQuorum() throws Exception {
         GroupPod early = new GroupPod(start(node(2, "vvww")));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.storage.OwnListEntry;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -17,6 +18,7 @@ import io.balsa.testrules.TestTimeouts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -132,9 +134,13 @@ class ApplicationRolloutTest {
                 CoordinationNode leaving = restarted.getBean(CoordinationNode.class);
                 leaving.awaitReady(TestTimeouts.DEFAULT);
                 restarted.getBean(Session.class).close();
-                first.getBean(CoordinationNode.class)
-                        .changeMembership(new MembershipChange.Remove(leaving.id()))
-                        .join();
+                CoordinationNode staying = first.getBean(CoordinationNode.class);
+                // Only the leader accepts it, and either node may lead.
+                MembershipChange removal = new MembershipChange.Remove(leaving.id());
+                Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> {
+                    leaving.changeMembership(removal).join();
+                    return staying.changeMembership(removal).join() instanceof ClientResponse.Done;
+                });
             }
             OwnListEntry.delete(volume);
             try (var client = start("auto", 1, "v", volume, portOfFirst).context()) {

@@ -4,6 +4,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
+import io.balsa.raft.port.NodeHost;
 import io.balsa.raft.port.NodeServices;
 import java.io.File;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * Watches what the groups of a host share: disk, certificate, memory, connections and services. A server or a single group is a host with one group. It runs
  * on the watchdog, and leaves whatever may block to an executor. Its cost does not grow with the number of groups. Thread-safe.
  */
-public final class HostMonitor implements AutoCloseable {
+public final class HostMonitor implements NodeHost, AutoCloseable {
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int ROUNDS_PER_SAMPLE = 5;
 

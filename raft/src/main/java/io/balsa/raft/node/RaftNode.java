@@ -22,6 +22,7 @@ import io.balsa.raft.port.LeaderHint;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.MemberCommands;
 import io.balsa.raft.port.MemoryBudget;
+import io.balsa.raft.port.NodeHost;
 import io.balsa.raft.port.NodeState;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.NotReadyException;
@@ -660,8 +661,8 @@ public final class RaftNode implements RaftService, AutoCloseable {
         }
 
         /** Adds the findings of the node's host to its own. Internal; Balsa's builders set it. */
-        public Builder monitor(HostMonitor value) {
-            description.monitor = Optional.of(value);
+        public Builder monitor(NodeHost value) {
+            description.monitor = Optional.of((HostMonitor) value);
             return this;
         }
 

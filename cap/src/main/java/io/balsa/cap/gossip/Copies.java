@@ -4,7 +4,7 @@ package io.balsa.cap.gossip;
 public enum Copies {
     /** This node alone. Always possible, and at once. */
     ONE,
-    /** More than half of the members. A read then sees each write that had as many. */
+    /** More than half of the members. A read then sees each write that had as many, unless a node has restarted or joined since. */
     QUORUM,
     /** Each member. */
     ALL;

@@ -102,7 +102,7 @@ final class UserService implements RaftService, AutoCloseable {
         }
         AccessGate.Login known = login;
         if (known.rules() != present) {
-            return serveAfterLogin(request);
+            return serveAfterLogin(request, false);
         }
         Demand demand = gate.demandOf(request);
         return known.rights().allow(demand) ? pass(request, demand, known) : refuseIfCurrent(request, demand, known);
@@ -153,22 +153,29 @@ final class UserService implements RaftService, AutoCloseable {
                 .refresh()
                 .thenCompose(isFresh -> gate.rules().present() == known.rules()
                         ? refuse(demand, known.rights())
-                        : serveAfterLogin(request));
+                        : serveAfterLogin(request, true));
     }
 
-    /** Serves a request when the rules have changed since the client has logged in. */
-    private CompletableFuture<ClientResponse> serveAfterLogin(ClientRequest request) {
+    /**
+     * Serves a request when the rules have changed since the client has logged in.
+     *
+     * @param isRefreshed whether the rules were refreshed after the request arrived
+     */
+    private CompletableFuture<ClientResponse> serveAfterLogin(ClientRequest request, boolean isRefreshed) {
         return logIn().handle((newLogin, failure) -> {
                     Demand demand = gate.demandOf(request);
                     if (failure != null) {
                         return notLoggedIn(demand, failure);
                     }
                     if (newLogin.rules() != gate.rules().present()) {
-                        return serveAfterLogin(request);
+                        return serveAfterLogin(request, isRefreshed);
                     }
                     login = newLogin;
                     UserRights rights = newLogin.rights();
-                    return rights.allow(demand) ? pass(request, demand, newLogin) : refuse(demand, rights);
+                    if (rights.allow(demand)) {
+                        return pass(request, demand, newLogin);
+                    }
+                    return isRefreshed ? refuse(demand, rights) : refuseIfCurrent(request, demand, newLogin);
                 })
                 .thenCompose(response -> response);
     }

@@ -111,6 +111,8 @@ class AccessGateTest {
     private static final class Node implements RaftService {
         private final List<ClientRequest> served = new ArrayList<>();
         private boolean hasLeader = true;
+        /** Applies what a strong read waits for. */
+        private Runnable catchUp = () -> {};
         /** The answer to commands. */
         private CompletableFuture<ClientResponse> written = applied(Result.getDefaultInstance());
         /** The answer to reads that need no leader. */
@@ -123,6 +125,7 @@ class AccessGateTest {
         @Override
         public CompletableFuture<ClientResponse> submit(ClientRequest request) {
             if (request instanceof ClientRequest.Read strong && strong.consistency() == ReadConsistency.LINEARIZABLE) {
+                catchUp.run();
                 return hasLeader
                         ? answered()
                         : CompletableFuture.completedFuture(new ClientResponse.Unavailable("no leader"));
@@ -276,6 +279,17 @@ class AccessGateTest {
                         org.assertj.core.groups.Tuple.tuple("shop", "other", "done"),
                         org.assertj.core.groups.Tuple.tuple("", "other", "denied"),
                         org.assertj.core.groups.Tuple.tuple("", "shop/a", "done"));
+    }
+
+    @Test
+    void aGrantThatTheNodeHasYetToApplyCountsAlsoRightAfterAnotherChange() {
+        rules.changed(users("shop/", ROOT, SHOP));
+        RaftService shop = gate.forClient(certified("shop")).join();
+        rules.changed(users("other", ROOT, SHOP));
+        node.catchUp = () -> rules.changed(users("shop/", ROOT, SHOP));
+
+        assertThat(shop.submit(PUT).join()).isInstanceOf(ClientResponse.Applied.class);
+        assertThat(shop.submit(put("other")).join()).isInstanceOf(ClientResponse.Denied.class);
     }
 
     /** And the log hears of what it has done as of single commands, but not of its other outcome. */

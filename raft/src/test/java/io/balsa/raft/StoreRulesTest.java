@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An application does the opposite of what disk-state.md asks of its store. */
+/** An application does the opposite of what library.md asks of its store. */
 class StoreRulesTest extends GroupFixture {
     private final Members members = new Members("n1");
 
@@ -110,30 +109,6 @@ class StoreRulesTest extends GroupFixture {
         Files.writeString(state("store/header"), "opened again");
 
         start(builder);
-    }
-
-    /** 3e736401 keeps its checksum in a file that ff76745f leaves alone, so a change may be that version's or an operator's. */
-    @ParameterizedTest
-    @CsvSource({"waited", "applied", "synced"})
-    void anEmptyDatabaseThatDiffersFromAnEarlierVersionsChecksumIsRebuilt(String before) throws Exception {
-        try (RaftGroup<Database> group =
-                start(before.equals("waited") ? builder().join() : builder())) {
-            if (!before.equals("waited")) {
-                group.awaitReady(TIMEOUT);
-            }
-            if (before.equals("synced")) {
-                get(group.snapshotNow());
-            }
-        }
-        Files.move(state("checkpoint-closed"), state("began-empty"), StandardCopyOption.REPLACE_EXISTING);
-        Files.writeString(state("store/more"), "opened again, or copied");
-
-        RaftGroup<Database> group = start(builder());
-        get(group.propose(command("tea")));
-        assertThat(wordsOf(group)).containsExactly("tea");
-        assertThat(state("store/more")).doesNotExist();
-        assertThat(state("store.unused-0/more")).exists();
-        assertThat(state("began-empty")).isEmptyFile();
     }
 
     @Test

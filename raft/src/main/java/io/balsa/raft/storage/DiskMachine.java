@@ -184,12 +184,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
             if (isImported() && origin == StoreOrigin.NO_FILES) {
                 throw unusable("was imported, and has lost its files");
             }
-            boolean hasChanged = origin == StoreOrigin.FOREIGN || origin == StoreOrigin.UNVERIFIED;
-            if (!hasChanged) {
+            if (origin != StoreOrigin.FOREIGN) {
                 StoreOrigin.forget(directory);
             }
             openStore();
-            if (position.index() > 0 && !(hasChanged && hasAppliedNoCommand(log))) {
+            if (position.index() > 0 && !(origin == StoreOrigin.FOREIGN && hasAppliedNoCommand(log))) {
                 StoreOrigin.forget(directory);
             } else if (formerGroup.isPresent()) {
                 if (isImported() && log.lastIndex() > marked.orElseThrow().index()) {
@@ -200,9 +199,7 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
                         + " has files that no command has written, so its data is not in the log, and other members would never get it."
                         + " Move the files away, and propose their data as commands, or begin a new group with them:"
                         + " balsa data import");
-            } else if (hasChanged
-                    || origin == StoreOrigin.UNKNOWN
-                    || (origin == StoreOrigin.OWN && log.lastIndex() > 0)) {
+            } else if (origin == StoreOrigin.UNKNOWN || (origin == StoreOrigin.OWN && log.lastIndex() > 0)) {
                 verifyPosition(log, marked);
                 reopenEmpty();
             }

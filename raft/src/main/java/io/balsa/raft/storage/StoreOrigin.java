@@ -23,8 +23,6 @@ enum StoreOrigin {
     OWN,
     /** They were there before the first start, or have changed since the store was closed. */
     FOREIGN,
-    /** They differ from a checksum of release 3e736401. That proves nothing, since ff76745f opens the store without dropping it. */
-    UNVERIFIED,
     /** No checksum was recorded, as after a crash or a rollback to an earlier version. */
     UNKNOWN;
 
@@ -42,14 +40,12 @@ enum StoreOrigin {
             return FOREIGN;
         }
         // Release 3e736401 keeps the checksum in the second file.
-        boolean isCurrent = Files.exists(directory.checksumAtClose());
-        byte[] recorded = Files.readAllBytes(isCurrent ? directory.checksumAtClose() : directory.beganEmpty());
+        byte[] recorded = Files.readAllBytes(
+                Files.exists(directory.checksumAtClose()) ? directory.checksumAtClose() : directory.beganEmpty());
         if (recorded.length == 0) {
             return UNKNOWN;
-        } else if (Arrays.equals(recorded, checksum(directory))) {
-            return OWN;
         }
-        return isCurrent ? FOREIGN : UNVERIFIED;
+        return Arrays.equals(recorded, checksum(directory)) ? OWN : FOREIGN;
     }
 
     /** Records the files of a store that this member has closed. */
@@ -121,7 +117,7 @@ enum StoreOrigin {
             directory.syncer().forceDirectory(store.getParent());
         }
         LOG.warn(
-                "the store in {} has stored no command, as after a crash before its first sync, so it is rebuilt from the log. {}."
+                "the store in {} has no position, as after a crash before its first sync, so it is rebuilt from the log. {}."
                         + " If you have copied data there, use 'balsa data import' instead",
                 store,
                 isMoved

@@ -32,7 +32,10 @@ class SharedReadThreadsTest extends GroupFixture {
         RaftGroup<WordStore> other = start(host, "other");
         Set<Thread> ofHung = new HashSet<>();
         await(() -> {
-            ofHung.add(get(hung.read(store -> Thread.currentThread())));
+            // Idle threads take turns, so two groups that alternate could each keep one half of them.
+            for (int i = 0; i < ConcurrentReads.THREADS; i++) {
+                ofHung.add(get(hung.read(store -> Thread.currentThread())));
+            }
             return ofHung.contains(get(other.read(store -> Thread.currentThread())));
         });
 

@@ -134,17 +134,17 @@ public abstract class LoadBenchmark extends OwnJvmBenchmark {
     }
 
     /** Leaves the machine to other products. */
-    final void pause() throws TimeoutException {
+    final void pause() throws IOException, TimeoutException {
         loop.drain();
         if (costs != null) {
-            costs.setIdle(true);
+            costs.pause();
         }
     }
 
     /** Refills the queues, so that the iteration measures a steady load. */
     final void resume(IterationParams iteration) throws IOException, TimeoutException {
         if (costs != null) {
-            costs.setIdle(false);
+            costs.resume();
         }
         beginIteration(iteration);
         long began = System.nanoTime();

@@ -24,7 +24,7 @@ public final class ProcessCosts {
 
     private final Map<ProcessHandle, ProcessMeter> meters = new LinkedHashMap<>();
     private final ServerProfilers profilers;
-    private final Map<ProcessHandle, Double> idleMicros = new HashMap<>();
+    private long idleCpuNanos;
     private long idleNanos;
 
     /** @param trial JMH's name for the directory of its profiles */
@@ -48,21 +48,35 @@ public final class ProcessCosts {
                 .flatMap(server -> Stream.concat(Stream.of(server), serversOf(server)));
     }
 
-    /** Begins or ends a wait for other products, whose CPU time is not charged to operations. */
-    void setIdle(boolean isIdle) {
-        int sign = isIdle ? -1 : 1;
-        meters.forEach((process, meter) -> idleMicros.merge(process, sign * meter.cpuMicros(), Double::sum));
-        idleNanos += sign * System.nanoTime();
+    /** Begins a wait for other products, whose costs are not charged to operations. */
+    void pause() throws IOException {
+        for (ProcessMeter meter : meters.values()) {
+            meter.pause();
+        }
+        idleCpuNanos -= cpuNanos();
+        idleNanos -= System.nanoTime();
+    }
+
+    void resume() throws IOException {
+        idleNanos += System.nanoTime();
+        idleCpuNanos += cpuNanos();
+        // This JVM comes last, so that reading the servers' counters is not charged to it.
+        List<ProcessMeter> paused = List.copyOf(meters.values());
+        for (int i = paused.size() - 1; i >= 0; i--) {
+            paused.get(i).resume();
+        }
+    }
+
+    private long cpuNanos() {
+        return meters.keySet().stream().mapToLong(ProcessMeter::cpuNanos).sum();
     }
 
     /** Numbers the servers by CPU time, so the first is normally the leader. */
     void report(long operations) throws IOException {
         Map<ProcessHandle, Double> micros = new HashMap<>();
-        meters.forEach(
-                (process, meter) -> micros.put(process, meter.cpuMicros() - idleMicros.getOrDefault(process, 0.0)));
+        meters.forEach((process, meter) -> micros.put(process, meter.cpuMicros()));
         if (idleNanos > 0) {
-            double idle = idleMicros.values().stream().mapToDouble(each -> each).sum();
-            Findings.current().put(IDLE, 100 * idle / (idleNanos / 1e3), "%");
+            Findings.current().put(IDLE, 100.0 * idleCpuNanos / idleNanos, "%");
         }
         double total = micros.values().stream().mapToDouble(each -> each).sum();
         List<ProcessHandle> order = new ArrayList<>(meters.keySet());

@@ -32,8 +32,8 @@ final class ProcessMeter {
     private final ProcessHandle process;
     private final Optional<Process> perf;
     private final Map<Task, Long> threads;
-    private final long readsAndWrites;
-    private final long cpuNanos;
+    private long readsAndWrites;
+    private long cpuNanos;
 
     /** @param group the thread's name without numbers */
     private record Task(Path directory, String group) {}
@@ -45,6 +45,19 @@ final class ProcessMeter {
         this.threads = threadNanos(process);
         this.readsAndWrites = readsAndWrites();
         this.cpuNanos = cpuNanos(process);
+    }
+
+    /** Stops all counters but that of perf. The figures are valid again after {@link #resume()}. */
+    void pause() throws IOException {
+        cpuNanos -= cpuNanos(process);
+        readsAndWrites -= readsAndWrites();
+        threadNanos(process).forEach((task, nanos) -> threads.merge(task, -nanos, Long::sum));
+    }
+
+    void resume() throws IOException {
+        threadNanos(process).forEach((task, nanos) -> threads.merge(task, nanos, Long::sum));
+        readsAndWrites += readsAndWrites();
+        cpuNanos += cpuNanos(process);
     }
 
     double cpuMicros() {
@@ -86,7 +99,7 @@ final class ProcessMeter {
         return nanos / 1e9;
     }
 
-    private static long cpuNanos(ProcessHandle process) {
+    static long cpuNanos(ProcessHandle process) {
         return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
     }
 

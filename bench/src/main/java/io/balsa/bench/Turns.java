@@ -5,6 +5,7 @@ import io.balsa.bench.lock.LockService;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Collection;
@@ -34,8 +35,9 @@ public final class Turns implements InternalProfiler {
     private static ObjectOutputStream output;
     private static LockService servers;
 
-    /** Takes the harness's port, and exits when the harness disconnects. */
+    /** Takes the harness's port, and exits when the harness disconnects or dies. */
     public static void main(String[] arguments) {
+        new Thread(Turns::exitWithTheHarness, "exits-with-the-harness").start();
         try (Socket harness = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]))) {
             harness.setTcpNoDelay(true);
             output = new ObjectOutputStream(harness.getOutputStream());
@@ -55,6 +57,19 @@ public final class Turns implements InternalProfiler {
             // Products leave threads behind.
             System.exit(0);
         }
+    }
+
+    /** The harness holds standard input open while it lives. A warm-up does not read the socket, and would go on for minutes. */
+    private static void exitWithTheHarness() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            System.err.println("exits after " + e);
+        }
+        System.err.println("exits because the harness has died");
+        // Servers must stop writing before a shutdown hook deletes their directories.
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        System.exit(1);
     }
 
     static boolean areTaken() {

@@ -35,6 +35,7 @@ final class ProductJvm {
     private void start() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             command.addAll(List.of(Turns.class.getName(), String.valueOf(server.getLocalPort())));
+            // Its standard input stays a pipe, whose end tells it that this JVM has died.
             process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())

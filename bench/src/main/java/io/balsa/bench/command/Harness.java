@@ -43,6 +43,7 @@ final class Harness {
     private final List<Trial> trials;
     private final Figures figures = new Figures();
     private final Map<String, String> facts = new LinkedHashMap<>();
+    private final Map<String, String> factsBeforeResume = new HashMap<>();
     private final List<RunResult> results = new ArrayList<>();
     private final Report report;
 
@@ -122,6 +123,7 @@ final class Harness {
             figures.read(options.directory.resolve(Report.TSV));
             Files.readAllLines(factsFile(options.directory, section))
                     .forEach(line -> facts.put(line.split("\t", 2)[0], line.split("\t", 2)[1]));
+            factsBeforeResume.putAll(facts);
         }
         List<Heat> open = heats().stream()
                 .filter(heat -> !heat.trials().stream().allMatch(trial -> isMeasured(trial, heat.round())))
@@ -247,7 +249,7 @@ final class Harness {
         boolean inTurns = heats().stream().anyMatch(Heat::inTurns);
         Machine machine = new Machine();
         Forks forks = new Forks(options);
-        facts.put(
+        describe(
                 "Run",
                 String.format(
                         Locale.ROOT,
@@ -275,7 +277,7 @@ final class Harness {
                 running.removeIf(trial -> advance(trial, heat, forks, false));
                 Collections.reverse(running);
             }
-            facts.put("Machine", machine.describe(ScratchDirectory.parent()));
+            describe("Machine", machine.describe(ScratchDirectory.parent()));
             for (Trial trial : heat.trials()) {
                 if (!trial.column().equals(Trial.BEFORE)) {
                     trial.describe(facts);
@@ -283,6 +285,12 @@ final class Harness {
             }
             save();
         }
+    }
+
+    /** A resumed run keeps earlier figures, and so it keeps their options, commit and warnings. */
+    private void describe(String fact, String now) {
+        String earlier = factsBeforeResume.getOrDefault(fact, now);
+        facts.put(fact, earlier.endsWith(now) ? earlier : earlier + " Resumed: " + now);
     }
 
     private void closeJvmsExcept(List<?> setups) {

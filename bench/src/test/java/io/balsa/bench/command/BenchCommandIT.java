@@ -61,6 +61,7 @@ class BenchCommandIT {
         Path page = Files.writeString(
                 directory.resolve("page.md"), "above\n<!-- results: begin -->\nstale\n<!-- results: end -->\n");
         run("as-users --only=memory:.balsa,.256");
+        Files.writeString(Harness.factsFile(directory, "as-users"), "Run\tA long one.\nMachine\tA busy one.\n");
 
         assertThat(run("as-users --only=memory:.(balsa|jgroups).*256 --resume --page=" + page))
                 .startsWith("2 trials");
@@ -69,6 +70,7 @@ class BenchCommandIT {
                 .content()
                 .startsWith("above\n")
                 .contains("| Balsa |", "| jgroups-raft |", "| Balsa ÷ product |")
+                .contains("A long one. Resumed: ", "A busy one. Resumed: ")
                 .doesNotContain("stale");
         assertThat(directory.resolve("results.json")).content().contains("balsa-group", "jgroups-raft");
         assertThat(directory.resolve("results.tsv")).content().contains("balsa\tREPLICATE_IN_MEMORY:256/rate\t1\t");

@@ -107,10 +107,11 @@ public record Report(String section, Figures figures, Map<String, String> facts)
     }
 
     private void publish(Path page, String name) throws IOException {
-        String run = facts.getOrDefault("Run", "") + " " + facts.getOrDefault("Machine", "") + "\n\n";
+        boolean isReadme = name.equals(SUMMARY) && detailsOf(page).equals(page);
+        String run = (isReadme ? "" : facts.getOrDefault("Run", "") + " ") + facts.getOrDefault("Machine", "") + "\n\n";
         Figures shown = figures.without("before");
-        String image = (name.equals(SUMMARY) && detailsOf(page).equals(page) ? "docs/" : "") + "images/"
-                + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
+        String image =
+                (isReadme ? "docs/" : "") + "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
         replace(
                 page.toAbsolutePath().resolveSibling(image),
                 Chart.draw(shown.rows).source() + "\n");

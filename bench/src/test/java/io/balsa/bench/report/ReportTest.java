@@ -18,7 +18,8 @@ class ReportTest {
     private static final String ROW = "free lock <b>$1";
 
     private final Figures figures = new Figures();
-    private final Report report = new Report("comparison", figures, Map.of("Redis", "Version <7>"));
+    private final Report report = new Report(
+            "comparison", figures, Map.of("Redis", "Version <7>", "Run", "Rounds: 9.", "Machine", "A busy one."));
 
     @TempDir
     private Path directory;
@@ -167,8 +168,10 @@ class ReportTest {
 
         assertThat(Files.readString(readme))
                 .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
-                .contains("(docs/images/comparison.svg)");
-        assertThat(Files.readString(manual)).contains("(0.5× ± 25 %)", "(images/comparison.svg)", "## Tuning");
+                .contains("(docs/images/comparison.svg)", "A busy one.")
+                .doesNotContain("Rounds: 9.");
+        assertThat(Files.readString(manual))
+                .contains("(0.5× ± 25 %)", "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
         assertThat(Files.readString(details)).containsOnlyOnce("Version <7>").contains("| server 1 | GC 3 | 12 |");
         assertThat(directory.resolve("docs/images/comparison.svg")).exists();
     }

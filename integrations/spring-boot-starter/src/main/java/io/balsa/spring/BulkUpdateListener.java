@@ -71,6 +71,11 @@ final class BulkUpdateListener implements SessionEventListener {
     }
 
     @Override
+    public void flushEnd(int entities, int collections) {
+        tables.values().forEach(table -> table.verify(session));
+    }
+
+    @Override
     public void transactionCompletion(boolean successful) {
         tables.values().forEach(TableWrites::close);
         tables.clear();

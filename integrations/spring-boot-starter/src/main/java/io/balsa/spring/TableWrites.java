@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Whether one transaction has updated a table only through its bulk updates. PostgreSQL counts the rows that a connection updates, so plain JDBC, a
@@ -57,8 +59,15 @@ final class TableWrites {
             writes.tableIds = (String) row.get(2);
             writes.hasOtherWrites = !(Boolean) row.get(3);
         }
-        // This runs after the last flush.
-        session.getActionQueue().registerProcess(completing -> writes.verify(session));
+        // Hibernate 6 and 7 have no common callback before a commit. The listener covers the last flush.
+        if (CallersTransaction.isActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    writes.verify(session);
+                }
+            });
+        }
         return writes;
     }
 

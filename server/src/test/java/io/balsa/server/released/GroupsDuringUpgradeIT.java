@@ -81,7 +81,7 @@ class GroupsDuringUpgradeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "ff76745f")
+    @ValueSource(strings = {"ff76745f", "3e736401"})
     @Tag("full")
     // The other hosts only have to run.
     @SuppressWarnings("try")

@@ -20,11 +20,12 @@ import java.util.stream.Stream;
  *   <li>{@code released.backup} and {@code shop.jsonl}, if the release has them: a backup of the same state, and an export of its keys {@code shop/}.
  *   <li>{@code memory.backup} and {@code disk.backup}, if the release has them: backups of an application's groups.
  *   <li>{@code backups} and {@code shop.env}, if the release has them: backups for running hosts, and keys to import under {@code env/}.
+ *   <li>{@code balsa.yaml}, if the release has it: the configuration of its servers and their clients.
  * </ul>
  */
 record Release(Path directory) {
     /** Upgrades from it are tested for every change. Those from older releases have the tag {@code full}. */
-    static final String LATEST = "3e736401";
+    static final String LATEST = "6494c31e";
 
     static List<Release> all() {
         try {
@@ -39,13 +40,19 @@ record Release(Path directory) {
     /** Their data has the coordination nodes {@code n1} to {@code n3}. */
     static List<Release> withCluster() {
         return all().stream()
-                .filter(release -> !withSingleServer().contains(release))
+                .filter(release ->
+                        !withSingleServer().contains(release) && !withWorker().contains(release))
                 .toList();
     }
 
     /** Their data has one server instead, in {@code coordination}. */
     static List<Release> withSingleServer() {
         return with("programs/StoredEviction.java");
+    }
+
+    /** Their data has a voter and a worker instead, in {@code coordination}. */
+    static List<Release> withWorker() {
+        return with("programs/StoredWaiters.java");
     }
 
     static List<Release> withRunningHosts() {

@@ -7,6 +7,7 @@ import io.balsa.statemachine.node.CoordinationNode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Assumptions;
 /** Nodes of this version, with the data of a released one, on other ports. */
 final class ReleasedCluster implements AutoCloseable {
     private final Deque<Closeable> opened = new ArrayDeque<>();
+    private final Map<Integer, Socket> held = new TreeMap<>();
     private final List<CoordinationNode> nodes = new ArrayList<>();
 
     /**
@@ -75,12 +77,19 @@ final class ReleasedCluster implements AutoCloseable {
     private void hold(int port) {
         Socket socket = new Socket();
         opened.push(socket);
+        held.put(port, socket);
         try {
             // The system keeps the ports of ended connections for a minute.
             await().atMost(Duration.ofMinutes(2)).until(() -> isBound(socket, port));
         } catch (ConditionTimeoutException e) {
             Assumptions.abort("another program has the port " + port + ", which the released data names");
         }
+    }
+
+    /** Lets a member listen at its former port. A UDP socket keeps {@link LocalPorts} from giving that port to another test. */
+    void allowListening(int port) throws IOException {
+        opened.push(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        held.get(port).close();
     }
 
     private static boolean isBound(Socket socket, int port) throws IOException {

@@ -7,6 +7,7 @@ import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.support.Cli;
 import io.balsa.server.support.HttpApiClient;
 import io.balsa.server.support.JarProcess;
+import io.balsa.server.support.NodeView;
 import io.balsa.statemachine.session.Session;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -15,11 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A server and hosts of groups run on released data, and give operators the released JSON and metrics. */
+/** Servers and hosts of groups run on released data, and give operators the released JSON and metrics. */
 class ReleasedOperationsIT {
     @TempDir
     private Path directory;
@@ -53,10 +55,8 @@ class ReleasedOperationsIT {
             assertIncludes("outbox", run(address, "partition", "show", "outbox").json(), expected.part("outbox"));
             assertOutput(expected, address, "verify");
 
-            HttpApiClient http = HttpApiClient.of(httpAddress);
-            String metrics = http.exchange(http.request("GET", "/metrics", ""), HttpResponse.BodyHandlers.ofString())
-                    .body();
-            assertThat(metrics.lines().map(line -> line.split("[{ ]", 2)[0])).containsAll(expected.strings("metrics"));
+            assertThat(metrics(HttpApiClient.of(httpAddress)).map(line -> line.split("[{ ]", 2)[0]))
+                    .containsAll(expected.strings("metrics"));
 
             ReleasedProgram.compile(release.file("programs/StoredEviction.java"), classes)
                     .run(address);
@@ -95,6 +95,75 @@ class ReleasedOperationsIT {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withWorker")
+    void aVoterAndAWorkerRunWithTheReleasedConfiguration(Release release) throws Exception {
+        ExpectedState expected = ExpectedState.of(release);
+        ReleasedData.unpack(release, directory);
+        ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(expected.formerPorts());
+        List<Integer> peerPorts = LocalPorts.free(2);
+        List<Integer> clientPorts = LocalPorts.free(2);
+        int httpPort = LocalPorts.free();
+        try (formerPorts;
+                JarProcess voter = serve(release, "n1", peerPorts, clientPorts.get(0), LocalPorts.free());
+                JarProcess worker = serve(release, "n2", peerPorts, clientPorts.get(1), httpPort)) {
+            voter.awaitLine(line -> line.startsWith("ready:"));
+            worker.awaitLine(line -> line.startsWith("ready:"));
+            // The logs are complete, so a node that discarded its snapshot would have the same state.
+            for (int port : clientPorts) {
+                try (NodeView node = new NodeView("127.0.0.1:" + port)) {
+                    assertThat(node.status().orElseThrow().snapshotIndex())
+                            .isEqualTo(((Number) expected.json().get("snapshotIndex")).longValue());
+                }
+            }
+
+            String address = "127.0.0.1:" + clientPorts.get(0);
+            HttpApiClient http = HttpApiClient.of("127.0.0.1:" + httpPort);
+            // Metadata and the verdict follow the members' first health reports.
+            await().untilAsserted(() -> {
+                assertOutput(expected, address, "health");
+                assertOutput(expected, address, "member", "list");
+                expected.part("routes")
+                        .forEach((route, json) ->
+                                assertIncludes(route, http.get(route).json(), json));
+                assertThat(metrics(http)
+                                .filter(line -> line.startsWith("balsa_health{"))
+                                .map(line -> line.replaceAll(".*part=\"([^\"]*)\".*", "$1")))
+                        .containsAll(expected.strings("healthParts"));
+            });
+
+            ReleasedProgram.compile(release.file("programs/StoredWaiters.java"), classes)
+                    .run(address);
+            ReleasedProgram.compile(release.file("programs/ConfiguredClients.java"), classes)
+                    .run(address, release.file("balsa.yaml").toString());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.server.released.Release#withWorker")
+    void aBackupShowsTheDefinitionOfItsGroup(Release release) throws IOException {
+        Cli.Result result =
+                Cli.run("backup", "inspect", release.file("backups/disk.backup").toString(), "--output=json");
+        assertIncludes(
+                "backup inspect",
+                List.of(Cli.parseJson(result.succeeded())),
+                ExpectedState.of(release).part("commands").get("backup inspect"));
+    }
+
+    private JarProcess serve(Release release, String id, List<Integer> peerPorts, int clientPort, int httpPort) {
+        Map<String, String> environment = Map.of(
+                "NODE", id,
+                "DATA", directory.resolve("coordination").resolve(id).toString(),
+                "CLIENT_PORT", Integer.toString(clientPort),
+                "HTTP_PORT", Integer.toString(httpPort),
+                "PORT_1", peerPorts.get(0).toString(),
+                "PORT_2", peerPorts.get(1).toString());
+        return JarProcess.start(
+                directory,
+                environment,
+                List.of("serve", "--config", release.file("balsa.yaml").toString()));
+    }
+
     private JarProcess serve(int clientPort, String httpAddress) throws IOException {
         Path config = Files.writeString(
                 directory.resolve("balsa.yaml"),
@@ -106,6 +175,12 @@ class ReleasedOperationsIT {
                 """
                         .formatted(directory.resolve("coordination"), clientPort, LocalPorts.free(), httpAddress));
         return JarProcess.start(directory, List.of("serve", "--config", config.toString()));
+    }
+
+    private static Stream<String> metrics(HttpApiClient http) {
+        return http.exchange(http.request("GET", "/metrics", ""), HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines();
     }
 
     private static Cli.Result run(String address, String... command) {

@@ -7,6 +7,7 @@ import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedProgramsTest {
     /** These take the address of a node. The others start nodes themselves, and take a free port. */
     private static final Set<String> CLIENTS =
-            Set.of("Remote", "Maps", "Settings", "Stock", "OrderSaga", "BulkLoad", "ServiceNames");
+            Set.of("Remote", "Maps", "Settings", "Stock", "OrderSaga", "BulkLoad", "ServiceNames", "ScopedLocks");
 
     /** These take a copy of a released data directory, and a free port. */
     private static final Map<String, String> DATA_DIRECTORIES = Map.of(
@@ -32,11 +33,27 @@ class ReleasedProgramsTest {
             "StoredCatalog", "hosts",
             "StoredStores", "",
             "StoredDivergence", "diverged",
-            "StoredHosts", "hosts");
+            "StoredHosts", "hosts",
+            "StoredRoles", "roles",
+            "StoredRestores", "hosts");
+
+    /** These take the directory {@code backups} after it. */
+    private static final Set<String> WITH_BACKUPS =
+            Set.of("3e736401/StoredHosts", "6494c31e/StoredStores", "6494c31e/StoredRestores");
+
+    /** One member of {@code StoredRoles} listens at the address in its data. */
+    private static final int STORED_PORT = 17113;
 
     /** These take several free ports instead of one. */
-    private static final Map<String, Integer> PORTS =
-            Map.of("GroupClient", 3, "StoredCatalog", 3, "GrowingGroup", 3, "StoredDivergence", 3, "StoredHosts", 4);
+    private static final Map<String, Integer> PORTS = Map.of(
+            "GroupClient", 3,
+            "StoredCatalog", 3,
+            "GrowingGroup", 3,
+            "StoredDivergence", 3,
+            "StoredHosts", 4,
+            "CheckedNode", 2,
+            "StoredRoles", 3,
+            "StoredRestores", 3);
 
     /** Classes that other programs use. */
     private static final Set<String> SHARED = Set.of("Prices.java", "Checks.java", "Words.java", "WordsFile.java");
@@ -47,7 +64,9 @@ class ReleasedProgramsTest {
             "StoredPartitions.java",
             "RestoredWords.java",
             "StoredEviction.java",
-            "RunningHosts.java");
+            "RunningHosts.java",
+            "StoredWaiters.java",
+            "ConfiguredClients.java");
 
     @TempDir
     private Path classes;
@@ -66,21 +85,30 @@ class ReleasedProgramsTest {
         if (CLIENTS.contains(program.name())) {
             runBesideANode(program);
         } else if (DATA_DIRECTORIES.containsKey(program.name())) {
-            ReleasedData.unpack(release, data);
-            ReleasedCluster formerPorts =
-                    ReleasedCluster.withoutNodes(ExpectedState.of(release).formerGroupPorts());
-            try (formerPorts) {
-                String copy = data.resolve(DATA_DIRECTORIES.get(program.name())).toString();
-                if (program.name().equals("StoredHosts")) {
-                    runWithPorts(program, copy, release.file("backups").toString());
-                } else {
-                    runWithPorts(program, copy);
-                }
-            }
+            runOnData(release, program, data);
         } else if (program.name().equals("GrowingGroup")) {
             runWithPorts(program, data.toString());
         } else {
             runWithPorts(program);
+        }
+    }
+
+    private static void runOnData(Release release, ReleasedProgram program, Path data) throws Exception {
+        ReleasedData.unpack(release, data);
+        // A single member connects to nobody.
+        List<?> ports = program.name().equals("StoredStores")
+                ? List.of()
+                : ExpectedState.of(release).formerGroupPorts();
+        try (ReleasedCluster formerPorts = ReleasedCluster.withoutNodes(ports)) {
+            if (program.name().equals("StoredRoles")) {
+                formerPorts.allowListening(STORED_PORT);
+            }
+            String copy = data.resolve(DATA_DIRECTORIES.get(program.name())).toString();
+            if (WITH_BACKUPS.contains(release + "/" + program.name())) {
+                runWithPorts(program, copy, release.file("backups").toString());
+            } else {
+                runWithPorts(program, copy);
+            }
         }
     }
 

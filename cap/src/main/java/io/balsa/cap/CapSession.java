@@ -87,6 +87,9 @@ public final class CapSession implements AutoCloseable {
      * Sends any request that needs a quorum, such as one for a lock: {@code strong(() -> session.locks().tryAcquireAsync(…))}. It may wait
      * for long: that does not count as slow ({@code slow_request}).
      *
+     * <p>The request continues if the returned future times out, is cancelled or fails for lack of a quorum. No code would receive a lease
+     * that is granted later, so release it within the request, as {@code withLockAsync} does.
+     *
      * @return fails like the other requests of this class
      */
     public <T> CompletableFuture<T> strong(Supplier<CompletableFuture<T>> request) {

@@ -32,6 +32,17 @@ class GuardedCallsTest {
     }
 
     @Test
+    void aReaderThatGivesUpDropsNoJob() {
+        CompletableFuture<String> lock = new CompletableFuture<>();
+        CompletableFuture<String> job = lock.thenApply(lease -> "done");
+        CompletableFuture<String> reader = calls.callThatMayWait(() -> job);
+        assertThat(reader).isExactlyInstanceOf(CompletableFuture.class);
+        reader.cancel(true);
+        lock.complete("held");
+        assertThat(job).isCompletedWithValue("done");
+    }
+
+    @Test
     void aRefusedRequestIsNotSent() {
         cluster.cutOff(1);
         cluster.run(5);

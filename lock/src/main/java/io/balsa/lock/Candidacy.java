@@ -52,7 +52,7 @@ final class Candidacy implements AutoCloseable {
 
     /** See {@link LeaderElection#campaign}. */
     CompletableFuture<LockLease> campaign() {
-        LeaseFuture<LockLease> leadership = new LeaseFuture<>(() -> {});
+        LeaseFuture<LockLease> leadership = LeaseFuture.untilCancelled();
         campaign(leadership);
         return leadership;
     }

@@ -106,6 +106,10 @@ public final class LeaderElection implements AutoCloseable {
      * is no longer a candidate until it campaigns again, which it may do at once. {@link #keepCampaigning} does that
      * automatically.
      *
+     * <p>A {@code get} that times out or is interrupted does not end the campaign. But if the future has dependent stages, and all of
+     * them were cancelled or have timed out, no code would receive the leadership. It is then released, like a
+     * {@linkplain DistributedLock#tryAcquireAsync(String, Duration, Duration) lock}.
+     *
      * @return the leadership; cancel the future to end the campaign. The future fails if the election or the session is closed,
      *     or the cluster refuses the request ({@link io.balsa.statemachine.session.InvalidRequestException})
      */

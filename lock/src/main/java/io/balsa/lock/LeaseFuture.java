@@ -3,20 +3,24 @@ package io.balsa.lock;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.NotAppliedException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The future of a grant, or a stage that depends on it. It delivers the grant only if some code will receive it.
  *
- * <p>A timeout or cancellation of a dependent stage does not reach its source, and the JDK then skips the stage's function. So the stages
- * form a tree here. A stage is given up if it is complete before the grant, or if all that waited for it has given up: calls of {@code get},
- * and its own stages. A stage that nothing has waited for yet is still wanted. So is one behind a function of the application if only
- * {@code get} has timed out, because that skips no function.
+ * <p>The JDK skips a function only if that function's own stage is already complete. So the grant is wanted if it would reach an incomplete
+ * stage that has a function, whatever became of later stages. Stages that only pass it on, such as {@code copy} and {@code exceptionally},
+ * form a tree with this future. They want it if a thread or an unknown future waits for them, or if nothing has used them yet.
  *
  * <p>A grant that is not wanted is released. That caller may only be polling, so the future stays incomplete for a while, and requests the
  * lock again if the caller returns. Thread-safe.
@@ -31,7 +35,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     private final List<LeaseFuture<?>> stages = new ArrayList<>(0);
     private int hooks;
     private int waiters;
-    private boolean hasTimedOut;
+    private volatile boolean hasTimedOut;
     /** Whether the grant passes a function of the application on its way to this stage. */
     private volatile boolean hasReceiver;
     /** What the application has in place of this stage, or null. */
@@ -41,25 +45,36 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     private static final class Request {
         final LeaseFuture<?> root;
         final Runnable hasWaited;
+        final boolean lastsUntilCancelled;
         volatile boolean isDelivered;
         /** Runs when the caller returns; may be null. */
         volatile Runnable parked;
         /** How long a grant is kept for the caller: not at all, until the caller has shown that it polls. */
         int graceSeconds;
 
-        Request(LeaseFuture<?> root, Runnable hasWaited) {
+        Request(LeaseFuture<?> root, Runnable hasWaited, boolean lastsUntilCancelled) {
             this.root = root;
             this.hasWaited = hasWaited;
+            this.lastsUntilCancelled = lastsUntilCancelled;
         }
     }
 
     /** @param hasWaited runs on each thread that has waited for the result, because that thread then has the lease */
     LeaseFuture(Runnable hasWaited) {
-        request = new Request(this, hasWaited);
+        this(hasWaited, false);
+    }
+
+    private LeaseFuture(Runnable hasWaited, boolean lastsUntilCancelled) {
+        request = new Request(this, hasWaited, lastsUntilCancelled);
     }
 
     private LeaseFuture(Request request) {
         this.request = request;
+    }
+
+    /** A future whose grant is still wanted after a {@code get} has timed out or was interrupted. */
+    static <T> LeaseFuture<T> untilCancelled() {
+        return new LeaseFuture<>(() -> {}, true);
     }
 
     /** Runs an action on completion, without counting as a receiver of the grant. */
@@ -80,20 +95,21 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
      */
     void offer(String key, Runnable deliver, Runnable release, Runnable again) {
         int graceSeconds;
+        List<LeaseFuture<?>> abandoned;
         synchronized (request) {
-            skipAbandonedStages();
+            // In this order, so that the stage for which the grant is delivered is never skipped.
+            abandoned = abandonedStages();
             request.isDelivered = super.isDone() || isWanted();
             graceSeconds = request.graceSeconds;
         }
+        skip(abandoned);
         if (request.isDelivered) {
             deliver.run();
             return;
         }
         Runnable deliverLate = () -> {
-            synchronized (request) {
-                skipAbandonedStages();
-                request.isDelivered = true;
-            }
+            skip(abandonedStages());
+            request.isDelivered = true;
             deliver.run();
         };
         Runnable retry = () -> {
@@ -157,31 +173,50 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
         }
     }
 
+    /** Does not recurse, since a chain may be deeper than a thread's stack. */
     private boolean isWanted() {
-        if (super.isDone()) {
-            return false;
-        }
-        if (waiters > 0 || (stages.isEmpty() && (hasReceiver || !hasTimedOut))) {
-            return true;
-        }
-        for (LeaseFuture<?> stage : stages) {
-            if (stage.isWanted()) {
+        Deque<LeaseFuture<?>> reached = new ArrayDeque<>(2);
+        for (LeaseFuture<?> stage = this; stage != null; stage = reached.poll()) {
+            if (stage.isComplete() || stage.isAbandoned()) {
+                continue;
+            }
+            if (stage.hasReceiver || stage.hasReader()) {
                 return true;
             }
+            reached.addAll(stage.stages);
         }
-        // Other futures wait for this one, and what became of them is unknown.
-        return getNumberOfDependents() > stages.size() + hooks;
+        return false;
+    }
+
+    /** Whether anything but its own stages may read this stage. Further dependents are other futures, whose fate is unknown. */
+    private boolean hasReader() {
+        return waiters > 0
+                || (stages.isEmpty() && (!hasTimedOut || request.lastsUntilCancelled))
+                || getNumberOfDependents() > stages.size() + hooks;
+    }
+
+    private boolean isAbandoned() {
+        return standIn != null && standIn.isComplete();
     }
 
     @Override
-    public <U> CompletableFuture<U> newIncompleteFuture() {
+    public <U> LeaseFuture<U> newIncompleteFuture() {
         LeaseFuture<U> stage = new LeaseFuture<>(request);
-        if (!request.isDelivered) {
+        stage.hasReceiver = hasReceiver;
+        if (!hasReceiver && !super.isDone()) {
             synchronized (request) {
-                stage.hasReceiver = hasReceiver;
                 stages.add(stage);
             }
             resume();
+        }
+        return stage;
+    }
+
+    /** Gets no stand-in: the other future may complete long after a timeout, which must then skip the function. */
+    @Override
+    <U> CompletableFuture<U> combined(CompletableFuture<U> stage) {
+        if (stage instanceof LeaseFuture<U> receiver) {
+            receiver.hasReceiver = true;
         }
         return stage;
     }
@@ -203,13 +238,57 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
         return copy;
     }
 
-    /** Runs no code of the application, since only the complete copy depends on such a stage. */
-    private void skipAbandonedStages() {
-        for (LeaseFuture<?> stage : stages) {
-            if (stage.standIn != null && stage.standIn.isComplete()) {
-                stage.complete(null);
-            }
+    /** The stages whose functions the JDK would skip, however this future completes. None once the grant is on its way to them. */
+    private List<LeaseFuture<?>> abandonedStages() {
+        if (request.root != this || request.isDelivered) {
+            return List.of();
         }
+        synchronized (request) {
+            List<LeaseFuture<?>> abandoned = new ArrayList<>(stages);
+            abandoned.removeIf(stage -> !stage.isAbandoned());
+            return abandoned;
+        }
+    }
+
+    /** Call it without the request's monitor: it may help to run the continuations of a stand-in. */
+    private static void skip(List<LeaseFuture<?>> abandoned) {
+        abandoned.forEach(stage -> stage.complete(null));
+    }
+
+    @Override
+    public boolean complete(T value) {
+        skip(abandonedStages());
+        return super.complete(value);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        skip(abandonedStages());
+        return super.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        skip(abandonedStages());
+        return super.cancel(mayInterruptIfRunning);
+    }
+
+    @Override
+    public void obtrudeValue(T value) {
+        skip(abandonedStages());
+        super.obtrudeValue(value);
+    }
+
+    @Override
+    public void obtrudeException(Throwable failure) {
+        skip(abandonedStages());
+        super.obtrudeException(failure);
+    }
+
+    @Override
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+        skip(abandonedStages());
+        return super.completeAsync(supplier, executor);
     }
 
     /** Like {@link #isDone}, without counting as a caller that polls. */
@@ -219,13 +298,13 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
 
     @Override
     public boolean isDone() {
-        resume();
+        polled();
         return super.isDone();
     }
 
     @Override
     public T getNow(T valueIfAbsent) {
-        resume();
+        polled();
         return super.getNow(valueIfAbsent);
     }
 
@@ -260,7 +339,14 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     private void beginWait() {
         synchronized (request) {
             waiters++;
-            if (hasTimedOut) {
+        }
+        polled();
+    }
+
+    /** A caller that returns after a timeout keeps its place in the queue, if it polls again within the grace period. */
+    private void polled() {
+        if (hasTimedOut) {
+            synchronized (request) {
                 request.graceSeconds = Math.max(1, request.graceSeconds);
             }
         }
@@ -268,7 +354,7 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
     }
 
     /** Throws the reason, unless the grant is being delivered to this caller right now. */
-    private <E extends Exception> T giveUp(E reason) throws E {
+    private <E extends Exception> T giveUp(E reason) throws E, InterruptedException, ExecutionException {
         synchronized (request) {
             waiters--;
             hasTimedOut = true;
@@ -279,7 +365,12 @@ final class LeaseFuture<T> extends DerivingFuture<T> {
         if (reason instanceof InterruptedException) {
             Thread.currentThread().interrupt();
         }
-        return waited(super.join());
+        try {
+            return waited(super.join());
+        } catch (CompletionException failedMeanwhile) {
+            // Throws the failure in the form that callers of get expect.
+            return super.get();
+        }
     }
 
     private T waited(T value) {

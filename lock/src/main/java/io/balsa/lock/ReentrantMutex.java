@@ -69,7 +69,10 @@ public final class ReentrantMutex implements AutoCloseable {
         }
     }
 
-    /** Like {@link #tryAcquire}. Cancel the future to stop waiting. A lock that was granted meanwhile is released. */
+    /**
+     * Like {@link #tryAcquire}. Cancel the future to stop waiting. A lock that was granted meanwhile is released. Timeouts work as in
+     * {@link DistributedLock#tryAcquireAsync(String, Duration, Duration)}.
+     */
     public CompletableFuture<Boolean> tryAcquireAsync(Duration ttl, Duration wait) {
         LeaseFuture<Boolean> entered = new LeaseFuture<>(() -> {});
         underWay.add(entered);

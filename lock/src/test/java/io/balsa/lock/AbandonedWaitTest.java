@@ -34,17 +34,21 @@ class AbandonedWaitTest {
         ACQUIRE,
         TRY_ACQUIRE,
         CAMPAIGN,
-        MUTEX
+        MUTEX;
+
+        CompletableFuture<?> waiting(FakeSession session, LeasingLock locks, LeaseTimer time) {
+            session.holdsAcquisitionsBack();
+            return switch (this) {
+                case ACQUIRE -> locks.acquireAsync("orders", TTL, TTL);
+                case TRY_ACQUIRE -> locks.tryAcquireAsync("orders", TTL, TTL);
+                case CAMPAIGN -> new LeaderElection(session, "orders", "one", TTL, Optional.of(time)).campaign();
+                case MUTEX -> new ReentrantMutex(locks, "orders").tryAcquireAsync(TTL, TTL);
+            };
+        }
     }
 
     private CompletableFuture<?> waiting(Source source) {
-        session.holdsAcquisitionsBack();
-        return switch (source) {
-            case ACQUIRE -> locks.acquireAsync("orders", TTL, TTL);
-            case TRY_ACQUIRE -> locks.tryAcquireAsync("orders", TTL, TTL);
-            case CAMPAIGN -> new LeaderElection(session, "orders", "one", TTL, Optional.of(time)).campaign();
-            case MUTEX -> new ReentrantMutex(locks, "orders").tryAcquireAsync(TTL, TTL);
-        };
+        return source.waiting(session, locks, time);
     }
 
     private static void timeOut(CompletableFuture<?> future) {
@@ -59,6 +63,11 @@ class AbandonedWaitTest {
         return Stream.of(Source.values()).map(source -> Arguments.of(name, source, isReleased, use));
     }
 
+    /** A campaign lasts until it is cancelled. */
+    private static Stream<Arguments> bareGet(String name, Consumer<CompletableFuture<?>> use) {
+        return Stream.of(Source.values()).map(source -> Arguments.of(name, source, source != Source.CAMPAIGN, use));
+    }
+
     static Stream<Arguments> uses() {
         return Stream.of(
                         use("orTimeout", true, future -> work(future)
@@ -66,21 +75,21 @@ class AbandonedWaitTest {
                                 .exceptionally(failure -> "")
                                 .join()),
                         use("cancelled chain", true, future -> work(future).cancel(true)),
-                        use("cancelled long chain", true, future -> work(work(future))
+                        use("cancelled long chain", false, future -> work(work(future))
                                 .whenComplete((value, failure) -> {})
                                 .cancel(true)),
                         use("cancelled copy", true, future -> future.copy().cancel(true)),
                         use("fallback value", true, future -> work(future).complete("")),
-                        use("get", true, AbandonedWaitTest::timeOut),
-                        use("get of a copy", true, future -> timeOut(future.copy())),
-                        use("get with a fallback", true, future -> timeOut(future.exceptionally(failure -> null))),
+                        bareGet("get", AbandonedWaitTest::timeOut),
+                        bareGet("get of a copy", future -> timeOut(future.copy())),
+                        bareGet("get with a fallback", future -> timeOut(future.exceptionally(failure -> null))),
                         use("get of a chain", false, future -> timeOut(work(future))),
                         use(
                                 "get of a long chain",
                                 false,
                                 future -> timeOut(work(future.copy()).copy())),
                         use("get of thenRun", false, future -> timeOut(future.thenRun(() -> {}))),
-                        use("interrupted get", true, future -> {
+                        bareGet("interrupted get", future -> {
                             Thread.currentThread().interrupt();
                             assertThatThrownBy(future::get).isInstanceOf(InterruptedException.class);
                         }),
@@ -113,7 +122,7 @@ class AbandonedWaitTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CAMPAIGN")
     void aCallerThatReturnsGetsANewGrant(Source source) {
         CompletableFuture<?> future = waiting(source);
         timeOut(future);
@@ -121,6 +130,54 @@ class AbandonedWaitTest {
         assertThat(future).succeedsWithin(TestTimeouts.DEFAULT);
         assertThat(session.acquisitions()).isEqualTo(2);
         assertThat(session.released).hasSize(1);
+    }
+
+    @Test
+    void aCampaignWinsAfterAGetHasTimedOut() {
+        CompletableFuture<?> future = waiting(Source.CAMPAIGN);
+        timeOut(future);
+        session.grantHeldBack();
+        assertThat(((LockLease) future.getNow(null)).isValid()).isTrue();
+        assertThat(session.acquisitions()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCallerThatPollsWithGetNowGetsItsGrant(Source source) {
+        CompletableFuture<?> future = waiting(source);
+        timeOut(future);
+        assertThat(future.getNow(null)).isNull();
+        session.grantHeldBack();
+        await().pollDelay(Duration.ZERO).until(() -> future.getNow(null) != null);
+        assertThat(session.released).hasSize(session.acquisitions() - 1);
+    }
+
+    @Test
+    void aCallerThatPollsWithIsDoneHasAGracePeriod() {
+        LeaseFuture<String> future = new LeaseFuture<>(() -> {});
+        timeOut(future);
+        assertThat(future.isDone()).isFalse();
+        CompletableFuture<Thread> releaser = new CompletableFuture<>();
+        future.offer("orders", () -> {}, () -> releaser.complete(Thread.currentThread()), () -> {});
+        assertThat(releaser)
+                .succeedsWithin(TestTimeouts.DEFAULT)
+                .as("released by the timer, not at once")
+                .isNotSameAs(Thread.currentThread());
+    }
+
+    @Test
+    void workThatNeedsTwoLocksRunsAfterAGetHasTimedOut() {
+        session.holdsAcquisitionsBack();
+        List<Boolean> validity = new ArrayList<>();
+        timeOut(locks.acquireAsync("a", TTL, TTL).thenCombine(locks.acquireAsync("b", TTL, TTL), (a, b) -> {
+            try (a;
+                    b) {
+                return validity.add(a.isValid() && b.isValid());
+            }
+        }));
+        session.grantHeldBack();
+        assertThat(validity).containsExactly(true);
+        assertThat(session.released).hasSize(2);
     }
 
     @Test

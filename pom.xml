@@ -146,10 +146,9 @@
     <balsa.test.jar.type>test-jar</balsa.test.jar.type>
     <!-- Empty in modules that name an annotation processor. In the others, javac would run whichever it finds among the libraries. -->
     <balsa.annotation.processing>none</balsa.annotation.processing>
-    <!-- Whether to leave out the checks of the sources. See the profiles quick and compiled. -->
-    <balsa.checks.skip>false</balsa.checks.skip>
+    <!-- Whether to leave out the checks of the sources. See the profile checks. -->
+    <balsa.checks.skip>true</balsa.checks.skip>
     <spotless.check.skip>${balsa.checks.skip}</spotless.check.skip>
-    <enforcer.skip>${balsa.checks.skip}</enforcer.skip>
     <forbiddenapis.skip>${balsa.checks.skip}</forbiddenapis.skip>
     <balsa.forbidden.loggers>
       @ignoreMissingClasses
@@ -705,37 +704,14 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <!-- Loads Error Prone once for the whole build. As a plugin of javac it would be loaded and warmed up for each compilation. -->
-            <compilerId>javac-with-errorprone</compilerId>
             <release>17</release>
             <parameters>true</parameters>
             <proc>${balsa.annotation.processing}</proc>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
-            <!-- Payloads are byte arrays in records on purpose: handed over, never copied, never modified. -->
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- A client command would otherwise spend a tenth of its time on making code that joins strings. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XepDisableWarningsInGeneratedCode</arg>
-              <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
-              <arg>-Xep:ArrayRecordComponent:OFF</arg>
             </compilerArgs>
           </configuration>
-          <dependencies>
-            <dependency>
-              <groupId>org.codehaus.plexus</groupId>
-              <artifactId>plexus-compiler-javac-errorprone</artifactId>
-              <version>2.15.0</version>
-            </dependency>
-            <dependency>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -871,35 +847,6 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!--
-          The compiler checks only what it compiles, and classes that look up to date may come from ./balsa or the profile quick, which do not
-          check. Without its record of the last compilation, it compiles everything.
-        -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>force-compilation</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <skip>${balsa.checks.skip}</skip>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/maven-status</directory>
-                  <includes>
-                    <include>**/inputFiles.lst</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -920,18 +867,94 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- For contributors and CI: compiler warnings, Error Prone, formatting and forbidden calls. -->
+      <id>checks</id>
+      <properties>
+        <balsa.checks.skip>false</balsa.checks.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <!-- Loads Error Prone once for the whole build. As a plugin of javac it would be loaded and warmed up for each compilation. -->
+                <compilerId>javac-with-errorprone</compilerId>
+                <showWarnings>true</showWarnings>
+                <failOnWarning>true</failOnWarning>
+                <!-- Payloads are byte arrays in records on purpose: handed over, never copied, never modified. -->
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>-XDstringConcat=inline</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XepDisableWarningsInGeneratedCode</arg>
+                  <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                  <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                </compilerArgs>
+              </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>org.codehaus.plexus</groupId>
+                  <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                  <version>2.15.0</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </dependency>
+              </dependencies>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <!--
+              The compiler checks only what it compiles, and classes that look up to date may come from a build without checks.
+              Without its record of the last compilation, it compiles everything.
+            -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>force-compilation</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <skip>${balsa.checks.skip}</skip>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes>
+                        <include>**/inputFiles.lst</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- What is published: with sources and Javadoc, without the jars of test classes. See docs/internals/releasing.md. -->
       <id>release</id>
@@ -1090,7 +1113,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For a second run on unchanged sources, as in .ci/run: uses the classes that the first run has compiled and checked. -->
+      <!-- For a second run on unchanged sources, as in .ci/run: uses the classes that the first run has compiled. -->
       <id>compiled</id>
       <properties>
         <balsa.checks.skip>true</balsa.checks.skip>
@@ -1112,40 +1135,14 @@
       </build>
     </profile>
     <profile>
-      <!--
-        For the inner loop, and for `mvn -DskipTests install`, which only wants the artifacts: compile without Error Prone and
-        without the checks of format and forbidden calls. `mvn verify` has all of them.
-      -->
+      <!-- For ./balsa, which wants only a jar. The modules server and bench have more under this name. -->
       <id>quick</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
       <properties>
-        <balsa.checks.skip>true</balsa.checks.skip>
+        <enforcer.skip>true</enforcer.skip>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerId>javac</compilerId>
-                <failOnWarning>false</failOnWarning>
-                <compilerArgs combine.self="override">
-                  <arg>-XDstringConcat=inline</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <profile>
-      <!-- For scripts/check and the shards of CI, which mark some modules (scripts/modules.sh). The others are only built, as in the profile quick. -->
+      <!-- For scripts/check and the shards of CI, which mark some modules (scripts/modules.sh). The others are only built. -->
       <id>unselected</id>
       <activation>
         <property>

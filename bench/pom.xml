@@ -317,7 +317,7 @@
 
   <profiles>
     <profile>
-      <!-- For ./balsa bench. Unlike that of the root pom, -DskipTests does not activate it: an installation needs no benchmarks. -->
+      <!-- For ./balsa bench. -->
       <id>quick</id>
       <properties>
         <balsa.bench.jar.phase>package</balsa.bench.jar.phase>

@@ -21,7 +21,10 @@
     <!-- The jar ships current versions. It need not work with those of Spring Boot 3.5, as the libraries do. -->
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <balsa.licenses.skip>false</balsa.licenses.skip>
+    <!-- Whether to leave out the archive, with its SBOM and list of licences. See the profiles below. -->
+    <balsa.archive.skip>true</balsa.archive.skip>
+    <balsa.licenses.skip>${balsa.archive.skip}</balsa.licenses.skip>
+    <assembly.skipAssembly>${balsa.archive.skip}</assembly.skipAssembly>
   </properties>
 
   <dependencyManagement>
@@ -395,11 +398,35 @@
 
   <profiles>
     <profile>
+      <!-- `mvn -DskipTests package` is how operators build the archive. -->
+      <id>archive</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <balsa.archive.skip>false</balsa.archive.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The slow tests install the archive. -->
+      <id>slow</id>
+      <properties>
+        <balsa.archive.skip>false</balsa.archive.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <balsa.archive.skip>false</balsa.archive.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- The launcher ./balsa builds the jar only, for use on this machine. -->
       <id>quick</id>
       <properties>
-        <balsa.licenses.skip>true</balsa.licenses.skip>
-        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <balsa.archive.skip>true</balsa.archive.skip>
       </properties>
     </profile>
   </profiles>

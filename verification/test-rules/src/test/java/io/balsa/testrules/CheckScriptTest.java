@@ -14,8 +14,9 @@ import org.junit.jupiter.api.condition.OS;
 class CheckScriptTest {
     @Test
     void aSourceSelectsOnlyItsInnermostModule() throws Exception {
-        assertThat(plan(0, "lock/src/main/module/module-info.java")).containsExactly("check: lock: mvn test");
-        assertThat(plan(0, "examples/mistakes", "raft")).containsExactly("check: examples/mistakes raft: mvn verify");
+        assertThat(plan(0, "lock/src/main/module/module-info.java")).containsExactly("check: lock: mvn test -Pchecks");
+        assertThat(plan(0, "examples/mistakes", "raft"))
+                .containsExactly("check: examples/mistakes raft: mvn verify -Pchecks");
     }
 
     @Test

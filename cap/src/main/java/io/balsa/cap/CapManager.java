@@ -15,6 +15,7 @@ import io.balsa.raft.port.SystemClock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,6 +62,8 @@ public final class CapManager implements AutoCloseable {
     private final List<CapListener> listeners = new CopyOnWriteArrayList<>();
     /** Guarded by itself. */
     private final PartitionDetector detector;
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     /** Members that have a manager, too. */
     private final Set<NodeId> watched = ConcurrentHashMap.newKeySet();
@@ -194,9 +197,11 @@ public final class CapManager implements AutoCloseable {
     private void lookSafely() {
         try {
             look();
+            lastFailure = Optional.empty();
         } catch (RuntimeException failure) {
             // The next look may succeed: the node may only be about to close.
             LOG.warn("node {} could not look at its cluster: {}", node.id(), failure, failure);
+            lastFailure = Optional.of("can't detect partitions: " + failure + "; restart it");
         }
     }
 
@@ -292,6 +297,11 @@ public final class CapManager implements AutoCloseable {
 
     private long millis() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    }
+
+    /** Why the last check of the cluster failed, for the node's warning. Never blocks. */
+    Optional<String> failure() {
+        return lastFailure;
     }
 
     /** Ends the thread. The last state stays. */

@@ -6,6 +6,7 @@ import io.balsa.cap.gossip.core.MergeStrategy;
 import io.balsa.cap.map.EventualMap;
 import io.balsa.cap.map.EventualMapOptions;
 import io.balsa.cap.map.EventualMaps;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Optional;
 
@@ -30,11 +31,13 @@ public final class CapMaps {
      * @throws IllegalStateException if the library for the compression is missing, or the node keeps such maps already
      */
     public static EventualMaps of(CoordinationNode node, CapOptions options) {
-        return new EventualMaps(
+        EventualMaps maps = new EventualMaps(
                 new MemberGossip(node.memberMessages(), "maps"),
                 new ClusterMembers(node),
                 options.synchronization().compression(),
                 node.memory());
+        node.services().register(FallibleTask.PREFIX + "maps", (FallibleTask) maps.node()::failure);
+        return maps;
     }
 
     /**

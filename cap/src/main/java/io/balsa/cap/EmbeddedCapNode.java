@@ -5,6 +5,7 @@ import io.balsa.cap.gossip.MapRecovery;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NotReadyException;
@@ -60,6 +61,7 @@ public final class EmbeddedCapNode implements CapNode {
         CapManager manager = CapManager.startUnchecked(
                 options, new EmbeddedCapNode(node, (member, message) -> messages.send(TOPIC, member, message), maps));
         messages.receive(TOPIC, new Receiver(manager));
+        node.services().register(FallibleTask.PREFIX + "partition detection", (FallibleTask) manager::failure);
         return manager;
     }
 

@@ -4,14 +4,17 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * A {@link ReplicatedState} whose snapshot is written while commands go on, and streamed to the disk instead of being held in memory. It suits
+ * A {@link ReplicatedState} whose snapshot is written while commands go on. It suits
  * states of immutable values or persistent collections.
  */
 public interface CopyOnWriteState extends ReplicatedState {
     /** The state as it was at one moment. */
     @FunctionalInterface
     interface View {
-        /** Like {@link ReplicatedState#writeState}. Called at most once, on another thread than {@link #apply}, and beside it. */
+        /**
+         * Like {@link ReplicatedState#writeState}. Called at most once, on another thread than {@link #apply}, and beside it. Only the trial of
+         * {@link ReplicatedState#readState} may write a small view while commands wait.
+         */
         void writeState(DataOutput output) throws IOException;
     }
 

@@ -52,11 +52,8 @@ final class FunctionRead<M, R> {
         try {
             value = function.apply(state);
             thrown = null;
-        } catch (OutOfMemoryError failure) {
-            // The whole node may be out of memory, not only the function.
-            throw failure;
         } catch (Throwable failure) {
-            // Errors, such as a failed assertion, are for the caller too.
+            // Errors are for the caller too, even a full heap: a read has changed nothing.
             thrown = failure;
         }
         wasSlow = System.nanoTime() - startNanos >= SLOW_NANOS;

@@ -7,6 +7,7 @@ import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
 import io.balsa.raft.hosted.Divergence;
 import io.balsa.raft.hosted.HostedMachine;
+import io.balsa.raft.hosted.SnapshotTarget;
 import io.balsa.raft.port.CommandFailedException;
 import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.SnapshotStorage;
@@ -16,6 +17,7 @@ import io.balsa.raft.sessions.GroupSessions;
 import io.balsa.raft.sessions.SessionCommand;
 import io.balsa.raft.storage.FormerLog;
 import io.balsa.raft.verify.LocalReplica;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -48,6 +50,9 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     /** Whether the state has the next snapshot already; see {@link Replica#isLoaded}. */
     private boolean isLoaded;
+
+    /** Set by {@link #open}. */
+    private SnapshotStorage storage;
 
     /** @param name the member in messages */
     GroupMachine(
@@ -93,6 +98,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public SnapshotStorage open(LogStorage log, SnapshotStorage snapshots) {
+        storage = snapshots;
         return disk.map(store -> store.open(log, snapshots)).orElse(snapshots);
     }
 
@@ -116,6 +122,11 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
     @Override
     public Optional<Divergence> divergence() {
         return verified.divergence();
+    }
+
+    @Override
+    public Optional<String> digestFailure() {
+        return verified.digestFailure();
     }
 
     @Override
@@ -160,18 +171,33 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
             isLoaded = false;
             input.transferTo(OutputStream.nullOutputStream());
         } else if (isOnDisk()) {
-            restoreState(input);
+            restoreState(input, false);
         } else {
-            // Clients of a former generation may be ahead of their sessions, and must open new ones.
-            FormerLog.restore(input, this::restoreState, this::applyInMemory, sessions::clear);
+            try {
+                restoreInMemory(input, true);
+            } catch (ReplicatedStateMachine.ChangedByAdvance e) {
+                // A node restores only its latest snapshot, and neither writes nor receives another meanwhile.
+                try (InputStream again = storage.read(storage.latest().orElseThrow())) {
+                    restoreInMemory(again, false);
+                }
+            }
         }
     }
 
+    private void restoreInMemory(InputStream input, boolean advances) throws IOException {
+        // Clients of a former generation may be ahead of their sessions, and must open new ones.
+        FormerLog.restore(input, state -> restoreState(state, advances), this::applyInMemory, sessions::clear);
+    }
+
     /** The node takes an {@link IOException} for a corrupt snapshot. One of the application must not look like that. */
-    private void restoreState(InputStream input) throws IOException {
+    private void restoreState(InputStream input, boolean advances) throws IOException {
         WatchedInput watched = new WatchedInput(disk.isPresent() ? input : sessions.restore(input));
         try {
-            machine.restore(watched);
+            if (machine instanceof ReplicatedStateMachine<?> state) {
+                state.restore(watched, advances);
+            } else {
+                machine.restore(watched);
+            }
         } catch (IOException failure) {
             if (watched.hasFailed()) {
                 throw failure;
@@ -257,10 +283,26 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
     @Override
     public Snapshot cutSnapshot() {
-        return disk.isPresent() ? machine.cutSnapshot() : new WithSessions(sessions.toBytes(), machine.cutSnapshot());
+        return disk.isPresent()
+                ? machine.cutSnapshot()
+                : new WithSessions(new ByteArrayInputStream(sessions.toBytes()), machine.cutSnapshot());
     }
 
-    private record WithSessions(byte[] sessions, Snapshot state) implements Snapshot {
+    @Override
+    public Snapshot cutSnapshot(SnapshotTarget target) {
+        if (!(machine instanceof ReplicatedStateMachine<?> state)) {
+            return cutSnapshot();
+        }
+        InputStream unwritten = new ByteArrayInputStream(sessions.toBytes());
+        SpillingOutput.Disk afterSessions = () -> {
+            unwritten.transferTo(target.output());
+            return target.output();
+        };
+        return new WithSessions(unwritten, state.cutSnapshot(afterSessions, target));
+    }
+
+    /** @param sessions exhausted if the cut has written them */
+    private record WithSessions(InputStream sessions, Snapshot state) implements Snapshot {
         @Override
         public long index() {
             return state.index();
@@ -268,7 +310,7 @@ final class GroupMachine implements HostedMachine, Divergence.Source {
 
         @Override
         public void writeTo(OutputStream output) throws IOException {
-            output.write(sessions);
+            sessions.transferTo(output);
             state.writeTo(output);
         }
 

@@ -4,34 +4,17 @@ import io.balsa.raft.port.StateMachine;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A state that was written to memory, or the reason why that failed. */
+/** A state that was written during the cut, or the reason why that failed. */
 final class HeldSnapshot implements StateMachine.Snapshot {
     private final long index;
     private final IOException failure;
-    private final Check check;
-    private HeldBytes bytes;
+    private final SpillingOutput bytes;
 
-    /** Checks a state before it is written to disk. */
-    interface Check {
-        /**
-         * Checks the state.
-         *
-         * @throws IOException if the state must not replace the log
-         */
-        void accept(HeldBytes written) throws IOException;
-    }
-
-    HeldSnapshot(long index, HeldBytes bytes, Check check) {
+    /** @param failure null if there is none */
+    HeldSnapshot(long index, SpillingOutput bytes, IOException failure) {
         this.index = index;
         this.bytes = bytes;
-        this.check = check;
-        this.failure = null;
-    }
-
-    HeldSnapshot(long index, IOException failure) {
-        this.index = index;
         this.failure = failure;
-        this.check = written -> {};
     }
 
     @Override
@@ -44,12 +27,11 @@ final class HeldSnapshot implements StateMachine.Snapshot {
         if (failure != null) {
             throw failure;
         }
-        check.accept(bytes);
-        bytes.moveTo(output);
+        bytes.moveTo(() -> output);
     }
 
     @Override
     public void close() {
-        bytes = null;
+        bytes.release();
     }
 }

@@ -13,8 +13,8 @@ import java.io.IOException;
  * needs no locks. No function of {@link RaftGroup#read} runs at the same time. The methods must not wait for a call to
  * the group itself.
  *
- * <p>A new object must be empty. A member creates one when it starts, and one for each snapshot that it restores. These
- * objects must not share anything that changes.
+ * <p>A new object must be empty. A member creates one when it starts, for each snapshot that it restores, and for a trial of
+ * {@link #readState}. These objects must not share anything that changes, such as an injected store.
  */
 public interface ReplicatedState {
     /**
@@ -26,6 +26,8 @@ public interface ReplicatedState {
      *
      * <p>An exception halts the node, because its copy may be changed in part. The command is the same on every member,
      * so it halts all of them. For a command that can't be carried out, return a result that says so.
+     *
+     * <p>A restart replays the log. So a later build must give each command the same meaning, and effects outside the state repeat.
      *
      * @param command the bytes that were passed to {@link RaftGroup#propose}
      * @return the result for the caller of {@code propose}; null counts as empty
@@ -42,10 +44,10 @@ public interface ReplicatedState {
      * 64 KiB. For a library that needs a stream, create a {@link java.io.ByteArrayOutputStream}, close the library's
      * stream, then write the length and the bytes.
      *
-     * <p>The output is kept in memory until it is on disk, and no command is applied while this method runs. A large state should be a
+     * <p>No command is applied while this method runs. Output beyond 4 MiB may stream to the disk, and wait for it. To avoid that pause, use a
      * {@link CopyOnWriteState}, or a {@link io.balsa.raft.port.DiskState}.
      *
-     * <p>If this method throws, the node logs the exception and continues. It keeps the whole log, and tries again
+     * <p>If this method throws, the node continues with a warning in its health. It keeps the whole log, and tries again
      * later.
      */
     void writeState(DataOutput output) throws IOException;
@@ -57,8 +59,8 @@ public interface ReplicatedState {
      * <p>Bytes that are left unread count as a failure. An exception halts the node, or makes its start fail. The data
      * on disk stays unchanged.
      *
-     * <p>After a start, a member restores its first snapshot once as a test, if it is small, before it deletes old
-     * commands from the log. If that fails, it keeps the log.
+     * <p>After a start, a member restores its first snapshot of up to 4 MiB as a trial, before it deletes old
+     * commands from the log. Commands wait meanwhile. If the trial fails, the member keeps the log.
      */
     void readState(DataInput input) throws IOException;
 

@@ -2,11 +2,13 @@ package io.balsa.raft;
 
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.hosted.SnapshotTarget;
 import io.balsa.raft.port.NewerDataException;
 import io.balsa.raft.port.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +19,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -28,18 +31,18 @@ import java.util.function.Supplier;
 public final class ReplicatedStateMachine<M extends ReplicatedState> implements StateMachine {
     private static final int FORMAT = 1;
     private static final byte[] EMPTY = new byte[0];
+    private static final int HEADER_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
-    /**
-     * The largest snapshot that is restored once as a test. The objects take several times as much memory as the bytes.
-     */
-    private static final long MAX_CHECKED_BYTES = 4 << 20;
-
+    private final TrialRestore trial = new TrialRestore(this);
     private final Supplier<? extends M> newState;
     private M state;
     private long index;
     private long timeMillis;
-    /** Whether the application has successfully read a state that it wrote. Set by the thread that writes snapshots. */
-    private volatile boolean isChecked;
+
+    /** The repeated {@code advance} has changed a restored state, so the snapshot must be read again without it. */
+    static final class ChangedByAdvance extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
 
     /** @param newState returns a new, empty state at each call */
     public ReplicatedStateMachine(Supplier<? extends M> newState) {
@@ -52,13 +55,17 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         return state;
     }
 
-    private void beginAnew() {
+    long index() {
+        return index;
+    }
+
+    M anotherState() {
         M empty = newState.get();
         if (empty == state) {
             throw new IllegalStateException("the function that makes the state returned the same "
                     + state.getClass().getSimpleName() + " again; it must make a new one at each call");
         }
-        state = empty;
+        return empty;
     }
 
     @Override
@@ -85,23 +92,54 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         return state.nextDeadlineMillis();
     }
 
+    /** Holds the whole output of {@code writeState} in memory, unless the state is a {@link CopyOnWriteState}. */
     @Override
     public Snapshot cutSnapshot() {
-        HeldBytes bytes = new HeldBytes();
-        HeldSnapshot.Check check = isChecked ? written -> {} : this::check;
+        return cut(SpillingOutput.unbounded(), Optional.empty());
+    }
+
+    /** @param disk takes a large state during the cut */
+    Snapshot cutSnapshot(SpillingOutput.Disk disk, SnapshotTarget target) {
+        return cut(new SpillingOutput(SpillingOutput.HEAP_SHARE, disk), Optional.of(target));
+    }
+
+    private Snapshot cut(SpillingOutput bytes, Optional<SnapshotTarget> target) {
         try {
             if (state instanceof CopyOnWriteState changing) {
-                return new StreamedSnapshot(index, withHeader(changing.freeze()), check, MAX_CHECKED_BYTES);
+                return freeze(changing, target);
             }
-            withHeader(state::writeState).writeState(new DataOutputStream(bytes));
-        } catch (OutOfMemoryError failure) {
-            throw failure;
+            write(state, new DataOutputStream(bytes));
+            trial.run(bytes);
+            return new HeldSnapshot(index, bytes, null);
         } catch (IOException | RuntimeException | Error failure) {
             // The state and the log are intact, so the node continues. If it halted here, it would halt again after
             // every restart, and so would every other member.
-            return new HeldSnapshot(index, new IOException("the state could not be written: " + failure, failure));
+            return new HeldSnapshot(index, bytes, failure instanceof IOException io ? io : notWritten(failure));
         }
-        return new HeldSnapshot(index, bytes, check);
+    }
+
+    /** Only the written view shows whether the state is small, so its trial comes last if the node can pause commands then. */
+    private Snapshot freeze(CopyOnWriteState changing, Optional<SnapshotTarget> target) throws IOException {
+        if (target.isEmpty() && trial.isDue()) {
+            trial.run();
+        }
+        long cutIndex = index;
+        return new StreamedSnapshot(index, withHeader(changing.freeze()), written -> {
+            if (target.isPresent() && trial.isDue()) {
+                target.get().runBetweenEntries(() -> {
+                    if (index == cutIndex) {
+                        trial.run(written);
+                    } else {
+                        trial.run();
+                    }
+                });
+            }
+        });
+    }
+
+    /** Writes an object as a snapshot at the current index. Whatever it throws becomes an {@link IOException}. */
+    void write(ReplicatedState source, DataOutput output) throws IOException {
+        withHeader(source::writeState).writeState(output);
     }
 
     private CopyOnWriteState.View withHeader(CopyOnWriteState.View view) {
@@ -111,26 +149,46 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
             output.writeInt(FORMAT);
             output.writeLong(cutIndex);
             output.writeLong(cutMillis);
-            view.writeState(output);
+            try {
+                view.writeState(output);
+            } catch (IOException | RuntimeException | Error failure) {
+                throw notWritten(failure);
+            }
         };
     }
 
-    /** Restores a snapshot as a test, before the commands that it covers are deleted from the log. */
-    private void check(HeldBytes written) throws IOException {
-        if (written.size() <= MAX_CHECKED_BYTES) {
-            try {
-                new ReplicatedStateMachine<M>(newState).restore(written.open());
-            } catch (IOException | RuntimeException | Error failure) {
-                // Errors, and even a full heap, are no reason to halt: this copy is not needed.
-                throw new IOException(
-                        "the log is kept, since the state can't be read back: " + failure.getMessage(), failure);
-            }
-        }
-        isChecked = true;
+    private static IOException notWritten(Throwable failure) {
+        return new IOException("the state could not be written: " + failure, failure);
+    }
+
+    /** Reads a snapshot at the current index into another object. */
+    void readInto(ReplicatedState other, InputStream snapshot) throws IOException {
+        snapshot.skipNBytes(HEADER_BYTES);
+        WatchedInput watched = new WatchedInput(snapshot);
+        readState(other, buffered(watched), watched);
     }
 
     @Override
     public void restore(InputStream input) throws IOException {
+        if (!mayKeepTime()) {
+            restore(input, false);
+            return;
+        }
+        HeldBytes bytes = new HeldBytes();
+        input.transferTo(bytes);
+        try {
+            restore(bytes.open(), true);
+        } catch (ChangedByAdvance e) {
+            restore(bytes.open(), false);
+        }
+    }
+
+    /**
+     * Streams a snapshot into a new object. The former one is dropped first, so that the heap need not hold both.
+     *
+     * @throws ChangedByAdvance only if {@code advances}
+     */
+    void restore(InputStream input, boolean advances) throws IOException {
         WatchedInput watched = new WatchedInput(input);
         DataInputStream data = buffered(watched);
         int format = data.readInt();
@@ -140,17 +198,10 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         }
         index = data.readLong();
         timeMillis = data.readLong();
-        beginAnew();
-        if (!mayKeepTime()) {
-            readState(data, watched);
-            return;
-        }
-        HeldBytes bytes = new HeldBytes();
-        data.transferTo(bytes);
-        readState(buffered(bytes.open()), watched);
-        if (!tryAdvanceAgain()) {
-            beginAnew();
-            readState(buffered(bytes.open()), watched);
+        state = anotherState();
+        readState(state, data, watched);
+        if (advances && mayKeepTime() && !tryAdvanceAgain()) {
+            throw new ChangedByAdvance();
         }
     }
 
@@ -158,9 +209,9 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
         return new DataInputStream(new BufferedInputStream(input, 1 << 16));
     }
 
-    private void readState(DataInputStream data, WatchedInput watched) throws IOException {
+    private void readState(ReplicatedState empty, DataInputStream data, WatchedInput watched) throws IOException {
         try {
-            state.readState(data);
+            empty.readState(data);
             refuseRest(data);
         } catch (OutOfMemoryError failure) {
             throw failure;
@@ -169,14 +220,14 @@ public final class ReplicatedStateMachine<M extends ReplicatedState> implements 
                 throw failure;
             }
             throw new IllegalStateException(
-                    state.getClass().getSimpleName() + ".readState failed on the state at index " + index
+                    empty.getClass().getSimpleName() + ".readState failed on the state at index " + index
                             + ", although the stored bytes are intact. Remove the cause; it must read everything that writeState writes, also in earlier versions: "
                             + failure,
                     failure);
         }
     }
 
-    /** Whether the state overrides {@code advance}, and the heap holds its snapshots anyway. */
+    /** Whether the state overrides {@code advance}, and gets that call after a restore. */
     private boolean mayKeepTime() {
         try {
             Method advance = state.getClass().getMethod("advance", long.class, long.class);

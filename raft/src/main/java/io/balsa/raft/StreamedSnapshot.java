@@ -12,15 +12,18 @@ final class StreamedSnapshot implements StateMachine.Snapshot {
 
     private final long index;
     private final CopyOnWriteState.View view;
-    private final HeldSnapshot.Check check;
-    private final long maxCheckedBytes;
+    private final Check check;
 
-    /** @param check gets the written bytes, or more than {@code maxCheckedBytes} of them */
-    StreamedSnapshot(long index, CopyOnWriteState.View view, HeldSnapshot.Check check, long maxCheckedBytes) {
+    /** Checks a small state before its snapshot is published. */
+    interface Check {
+        /** Throws if the snapshot must not replace the log. */
+        void accept(HeldBytes written) throws IOException;
+    }
+
+    StreamedSnapshot(long index, CopyOnWriteState.View view, Check check) {
         this.index = index;
         this.view = view;
         this.check = check;
-        this.maxCheckedBytes = maxCheckedBytes;
     }
 
     @Override
@@ -39,20 +42,16 @@ final class StreamedSnapshot implements StateMachine.Snapshot {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                start.write(bytes, offset, (int) Math.min(length, maxCheckedBytes + 1 - start.size()));
+                start.write(bytes, offset, (int) Math.min(length, SpillingOutput.SMALL_BYTES + 1 - start.size()));
                 output.write(bytes, offset, length);
             }
         };
-        try {
-            DataOutputStream data = new DataOutputStream(new BufferedOutputStream(both, BUFFER_BYTES));
-            view.writeState(data);
-            data.flush();
-        } catch (OutOfMemoryError failure) {
-            throw failure;
-        } catch (RuntimeException | Error failure) {
-            throw new IOException("the state could not be written: " + failure, failure);
+        DataOutputStream data = new DataOutputStream(new BufferedOutputStream(both, BUFFER_BYTES));
+        view.writeState(data);
+        data.flush();
+        if (start.size() <= SpillingOutput.SMALL_BYTES) {
+            check.accept(start);
         }
-        check.accept(start);
     }
 
     @Override

@@ -199,6 +199,23 @@ class GroupVerificationTest extends GroupFixture {
         }
     }
 
+    @Test
+    void aDigestThatThrowsIsAWarningUntilOneSucceeds() throws Exception {
+        RaftGroup<Store> group = start(new Members("n1").builder("n1", data).diskState(Store::new));
+        group.awaitReady(TIMEOUT);
+        fault = digest -> {
+            throw new IOException("corrupt block");
+        };
+        get(group.verify(TIMEOUT));
+        assertThat(group.clusterHealth().warnings()).anyMatch(warning -> warning.contains("corrupt block"));
+        group.awaitReady(TIMEOUT);
+
+        fault = digest -> {};
+        get(group.verify(TIMEOUT));
+        assertThat(group.health().findings())
+                .noneMatch(finding -> finding.part().equals("digest"));
+    }
+
     private static void assertNotCompared(RaftGroup<?> group, String reason) throws Exception {
         assertThat(get(group.verify(TIMEOUT)).members()).allSatisfy(member -> {
             assertThat(member.status()).isEqualTo(Verification.Status.NOT_COMPARED);

@@ -3,6 +3,10 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.support.Repository;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,16 +34,31 @@ class DocumentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "README.md, EmbeddingExample",
-        "docs/library.md, Prices",
-        "docs/many-groups.md, ManyGroupsExample",
+        "README.md, server, EmbeddingExample",
+        "docs/library.md, server, Prices",
+        "docs/library.md, raft, Payments",
+        "docs/many-groups.md, server, ManyGroupsExample",
     })
-    void theExamplesAreThoseThatCompile(String document, String type) {
-        List<String> source = Repository.lines("server/src/test/java/io/balsa/server/" + type + ".java");
+    void theExamplesAreThoseThatCompile(String document, String module, String type) {
+        List<String> source = Repository.lines(module + "/src/test/java/io/balsa/" + module + "/" + type + ".java");
         List<String> example = source.subList(
                 indexOf(source, "// The example begins here.") + 1, indexOf(source, "// The example ends here."));
         // The formatter breaks lines of sources at places that are bad for readers.
         assertThat(withoutSpace(Repository.lines(document))).contains(withoutSpace(example));
+    }
+
+    @Test
+    void theFirstExampleOfAStateSavesALargeValue() throws IOException {
+        Prices written = new Prices();
+        String price = "tea=" + "9".repeat(70_000);
+        written.apply(price.getBytes(StandardCharsets.UTF_8));
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        written.writeState(new DataOutputStream(snapshot));
+        Prices read = new Prices();
+        read.readState(new DataInputStream(new ByteArrayInputStream(snapshot.toByteArray())));
+        assertThat(read.apply("tea=1".getBytes(StandardCharsets.UTF_8)))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("was " + price);
     }
 
     private static String withoutSpace(List<String> lines) {

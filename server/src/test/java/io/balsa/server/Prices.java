@@ -29,14 +29,18 @@ final class Prices implements ReplicatedState {
     public void writeState(DataOutput output) throws IOException { // now and then, to shorten the log
         output.writeInt(prices.size());
         for (String price : prices.values()) {
-            output.writeUTF(price);
+            byte[] bytes = price.getBytes(UTF_8); // writeUTF would fail above 64 KiB
+            output.writeInt(bytes.length);
+            output.write(bytes);
         }
     }
 
     @Override
     public void readState(DataInput input) throws IOException { // at a restart, and on a new member
         for (int left = input.readInt(); left > 0; left--) {
-            apply(input.readUTF().getBytes(UTF_8));
+            byte[] bytes = new byte[input.readInt()];
+            input.readFully(bytes);
+            apply(bytes);
         }
     }
 

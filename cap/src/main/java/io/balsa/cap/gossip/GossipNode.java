@@ -54,6 +54,8 @@ public final class GossipNode implements AutoCloseable {
     /** The number of the present connection to each member that can be reached. */
     private final Map<NodeId, Long> connections = new ConcurrentHashMap<>();
 
+    private volatile Optional<String> lastFailure = Optional.empty();
+
     private final AtomicLong lastConnection = new AtomicLong();
     private final Packets packets;
     private final PeerProblems problems;
@@ -241,6 +243,11 @@ public final class GossipNode implements AutoCloseable {
         return problems.dropped();
     }
 
+    /** The error that has stopped the maps, for the node's warning. Never blocks. */
+    public Optional<String> failure() {
+        return lastFailure;
+    }
+
     /** Ends all maps of this process. The other members keep them. */
     @Override
     public void close() {
@@ -328,6 +335,7 @@ public final class GossipNode implements AutoCloseable {
         } catch (RuntimeException | Error failure) {
             LOG.error("the maps of node {} have stopped; restart the node", self(), failure);
             stop("the maps of node " + self() + " have stopped after an error, which the log has: " + failure);
+            lastFailure = Optional.of("has stopped its maps, after " + failure + "; restart it");
         } finally {
             maps.values().forEach(map -> map.end(stopped));
             chargeIncomplete(0);

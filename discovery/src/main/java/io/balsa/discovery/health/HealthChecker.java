@@ -53,6 +53,8 @@ public final class HealthChecker implements AutoCloseable {
     private final ScheduledExecutorService looking =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-health-leader"));
 
+    private volatile Optional<String> lastFailure = Optional.empty();
+
     // Guarded by this.
     private Optional<Term> term = Optional.empty();
     private boolean isClosed;
@@ -108,13 +110,21 @@ public final class HealthChecker implements AutoCloseable {
             } else if (leads && present.isEmpty()) {
                 begin();
             }
+            lastFailure = Optional.empty();
         } catch (RequestException e) {
             LOG.debug("service instances are not checked yet: {}", e.getMessage());
+            failed(e);
         } catch (IOException | RuntimeException e) {
             if (!isClosed()) {
                 LOG.warn("service instances are not checked yet", e);
+                failed(e);
             }
         }
+    }
+
+    private void failed(Exception cause) {
+        lastFailure = Optional.of(
+                "can't check service instances: " + cause + "; remove that cause, or transfer the leadership");
     }
 
     private synchronized Optional<Term> term() {
@@ -165,6 +175,11 @@ public final class HealthChecker implements AutoCloseable {
             term = Optional.empty();
         }
         ended.ifPresent(Term::end);
+    }
+
+    /** Why the checks can't start, for the node's warning. Never blocks. */
+    public Optional<String> failure() {
+        return looking.isShutdown() ? Optional.empty() : lastFailure;
     }
 
     /** Ends all checks, without waiting for the cluster. The registry keeps the results. */

@@ -8,6 +8,7 @@ import io.balsa.cap.availability.DegradationStrategy;
 import io.balsa.discovery.balance.HealthCheckConfig;
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -100,6 +101,7 @@ final class OptionalParts {
                 HealthChecker checker = Boolean.FALSE.equals(check.enabled())
                         ? HealthChecker.startWithoutChecks(node::openSession, isLeading)
                         : HealthChecker.start(listenHost, node::openSession, isLeading, defaults);
+                node.services().register(FallibleTask.PREFIX + "health checks", (FallibleTask) checker::failure);
                 return checker::close;
             };
         }

@@ -3,9 +3,11 @@ package io.balsa.raft.assembly;
 import io.balsa.raft.adapter.DataDirectoryException;
 import io.balsa.raft.adapter.Lineage;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.storage.DataDirectory;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,7 +20,7 @@ import java.util.function.LongSupplier;
  * other servers. They can then recognize an old copy of the directory, even one that was made while the node was
  * running.
  */
-public final class DirectoryMarks implements AutoCloseable {
+public final class DirectoryMarks implements FallibleTask, AutoCloseable {
     private static final Log LOG = Log.of(DirectoryMarks.class);
     private static final long PERIOD_SECONDS = 60;
     private static final long LONGEST_WRITE_SECONDS = 5;
@@ -28,6 +30,8 @@ public final class DirectoryMarks implements AutoCloseable {
     private final LongSupplier lastIndex;
     private final Consumer<Lineage> onMarked;
     private long markedIndex;
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     private DirectoryMarks(NodeId id, DataDirectory directory, LongSupplier lastIndex, Consumer<Lineage> onMarked) {
         this.directory = directory;
@@ -62,10 +66,17 @@ public final class DirectoryMarks implements AutoCloseable {
         try {
             onMarked.accept(directory.addMark());
             markedIndex = index;
+            lastFailure = Optional.empty();
         } catch (DataDirectoryException e) {
             // The previous mark remains valid. If the disk accepts no writes at all, the node halts because of its log.
             LOG.warn("could not mark the data directory: {}", e.getMessage());
+            lastFailure = Optional.of("can't mark its data directory: " + e.getMessage() + "; check its disk");
         }
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return lastFailure;
     }
 
     /** Waits for a mark that is being written, because the caller unlocks the directory next. */

@@ -1,8 +1,11 @@
 package io.balsa.raft.assembly;
 
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.port.NodeServices;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -16,6 +19,7 @@ public final class OpenParts implements AutoCloseable {
     private final Object closing = new Object();
 
     private boolean isClosed;
+    private Optional<NodeServices> services = Optional.empty();
 
     private record Part(String name, AutoCloseable closeable) {}
 
@@ -55,8 +59,21 @@ public final class OpenParts implements AutoCloseable {
     private synchronized boolean add(Part part) {
         if (!isClosed) {
             parts.push(part);
+            report(part);
         }
         return !isClosed;
+    }
+
+    /** Registers the parts that are background tasks, now and later, so that their failures become warnings. */
+    public synchronized void reportTasksTo(NodeServices ofNode) {
+        services = Optional.of(ofNode);
+        parts.forEach(this::report);
+    }
+
+    private void report(Part part) {
+        if (part.closeable() instanceof FallibleTask task) {
+            services.ifPresent(ofNode -> ofNode.register(FallibleTask.PREFIX + part.name(), task));
+        }
     }
 
     /** Removes parts that another owner will close. */

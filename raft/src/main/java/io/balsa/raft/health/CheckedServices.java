@@ -1,6 +1,7 @@
 package io.balsa.raft.health;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.port.NodeServices;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,12 @@ import java.util.concurrent.Executor;
 
 /** A node's services and their checks. Reads no clock, and calls the application only on the executor, so a check that hangs holds one thread. Thread-safe. */
 final class CheckedServices implements NodeServices {
+    /** A task may fail for a moment, as between the replacement of a certificate and of its key. */
+    private static final Duration TASK_TOLERANCE = Duration.ofSeconds(3);
+
+    /** A task logs its first failure itself. */
+    private static final Duration TASK_LOG_DELAY = Duration.ofMinutes(1);
+
     private final NodeId node;
     private final Executor executor;
     private final Map<String, Service> services = new TreeMap<>();
@@ -26,6 +33,7 @@ final class CheckedServices implements NodeServices {
         boolean wasChecked;
         boolean isChecking;
         Duration sinceStart = Duration.ZERO;
+        Duration failingFor = Duration.ZERO;
         long failures;
         String failure = "";
 
@@ -90,7 +98,10 @@ final class CheckedServices implements NodeServices {
     synchronized void pass(long nanos) {
         for (Service service : services.values()) {
             service.sinceStart = service.sinceStart.plusNanos(nanos);
-            if (service.isChecking && service.sinceStart.compareTo(timeout) >= 0) {
+            if (service.instance instanceof FallibleTask task) {
+                service.failure = task.failure().orElse("");
+                service.failingFor = service.failure.isEmpty() ? Duration.ZERO : service.failingFor.plusNanos(nanos);
+            } else if (service.isChecking && service.sinceStart.compareTo(timeout) >= 0) {
                 service.failures = threshold;
                 service.failure = "has not returned within " + HealthText.round(timeout);
             } else if (service.checker.isPresent()
@@ -127,6 +138,11 @@ final class CheckedServices implements NodeServices {
     synchronized List<Reading> readings() {
         List<Reading> readings = new ArrayList<>();
         services.forEach((name, service) -> {
+            if (service.failingFor.compareTo(TASK_TOLERANCE) >= 0) {
+                readings.add(Reading.warning(Part.SERVICE, name, node, "node " + node + " " + service.failure)
+                        .loggedAfter(TASK_LOG_DELAY));
+                return;
+            }
             String subject = "the service '" + name + "' of node " + node;
             readings.add(
                     service.failures < threshold

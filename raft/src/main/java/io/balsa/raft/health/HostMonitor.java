@@ -1,6 +1,7 @@
 package io.balsa.raft.health;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.port.CertificateLife;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.MemberMessages;
@@ -188,6 +189,11 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         for (Health.Finding finding : member.name().equals(self.name()) ? findings : peers.of(member.name())) {
             to.add(new Health.Finding(member, finding.part(), false, finding.detail()));
         }
+    }
+
+    /** Warns while a background task keeps failing. */
+    public void watch(String name, FallibleTask task) {
+        services.register(FallibleTask.PREFIX + name, task);
     }
 
     public NodeServices services() {

@@ -77,6 +77,11 @@ public final class Vitals {
     public interface Conditions {
         List<Health.Finding> findings();
 
+        /** Its background tasks that fail. Any other finding about the same part takes precedence. */
+        default List<Health.Finding> failedTasks() {
+            return List.of();
+        }
+
         /** Whether its state differs from that of a majority. */
         default boolean isOutvoted() {
             return false;
@@ -334,6 +339,7 @@ public final class Vitals {
                             false,
                             "validates commands without a break, which limits their rate: make the validator faster"));
         }
+        conditions.failedTasks().forEach(warning -> add(findings, warning));
         return findings;
     }
 

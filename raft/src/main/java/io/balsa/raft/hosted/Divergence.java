@@ -13,5 +13,10 @@ public record Divergence(String problem, boolean isOutvoted) {
     public interface Source {
         /** Present until this member is rebuilt or agrees in a later verification, also after a restart. Thread-safe; never blocks. */
         Optional<Divergence> divergence();
+
+        /** Completes "node n1 …" if its last digest threw. Thread-safe; never blocks. */
+        default Optional<String> digestFailure() {
+            return Optional.empty();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.hosted;
 
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.health.Activities;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.MemberMessages;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -36,7 +38,7 @@ import java.util.stream.LongStream;
  * <p>A heartbeat has the sum of the sender's claims, and the sum of those that it knows of the receiver. The claims themselves follow until the
  * receiver has confirmed their sum. Thread-safe.
  */
-public final class HostHeartbeats implements Task, MemberMessages.Receiver {
+public final class HostHeartbeats implements Task, FallibleTask, MemberMessages.Receiver {
     private static final Log LOG = Log.of(HostHeartbeats.class);
     private static final String TOPIC = "host-heartbeat";
     private static final int HEADER_BYTES = 2 * Long.BYTES;
@@ -62,6 +64,8 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
     private long intervalNanos = MAX_INTERVAL_NANOS;
     private volatile long sentNanos;
     private final HostWatch health = new HostWatch(() -> sentNanos);
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     /** The time up to {@link #sentNanos}, without pauses. */
     private long listenedNanos;
@@ -109,9 +113,11 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
     public void start(TaskSlot slot) {
         wakeup = slot;
         messages.receive(TOPIC, this);
-        slot.start(
-                this,
-                failure -> LOG.error("the idle groups of node {} can't sleep any more", messages.self(), failure));
+        slot.start(this, failure -> {
+            LOG.error("the idle groups of node {} can't sleep any more", messages.self(), failure);
+            lastFailure =
+                    Optional.of("sends no more heartbeats for its idle groups, after " + failure + "; restart it");
+        });
     }
 
     /** A new replica. All replicas of one group must use the same name, and no other group may. */
@@ -412,5 +418,10 @@ public final class HostHeartbeats implements Task, MemberMessages.Receiver {
     private static long mix(long value) {
         long product = (value ^ (value >>> 32)) * 0x9E3779B97F4A7C15L;
         return product ^ (product >>> 29);
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return lastFailure;
     }
 }

@@ -44,6 +44,11 @@ public interface HostedMachine extends StateMachine {
         return entries.stream().map(this::apply).toList();
     }
 
+    /** What the node calls instead of {@link #cutSnapshot()}. */
+    default Snapshot cutSnapshot(SnapshotTarget target) {
+        return cutSnapshot();
+    }
+
     /** Called after {@link #restore}, with the snapshot that it has read. */
     default void restored(SnapshotMetadata snapshot) {}
 

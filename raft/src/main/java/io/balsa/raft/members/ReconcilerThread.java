@@ -1,10 +1,12 @@
 package io.balsa.raft.members;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.NodeStatus;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -14,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Runs a {@link MemberReconciler} in real time, over the connections between the members. Thread-safe. */
-public final class ReconcilerThread implements MemberMessages.Receiver, AutoCloseable {
+public final class ReconcilerThread implements FallibleTask, MemberMessages.Receiver, AutoCloseable {
     private static final Log LOG = Log.of(ReconcilerThread.class);
     private static final String TOPIC = "member-list";
 
@@ -22,6 +24,8 @@ public final class ReconcilerThread implements MemberMessages.Receiver, AutoClos
     private final MemberMessages messages;
     private final ScheduledExecutorService thread;
     private final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     private ReconcilerThread(MemberReconciler reconciler, MemberMessages messages) {
         this.reconciler = reconciler;
@@ -48,9 +52,11 @@ public final class ReconcilerThread implements MemberMessages.Receiver, AutoClos
     private void tick(Supplier<NodeStatus> status) {
         try {
             reconciler.tick(status.get(), bytes -> peers.forEach(peer -> messages.send(TOPIC, peer, bytes)));
+            lastFailure = Optional.empty();
         } catch (RuntimeException | OutOfMemoryError failure) {
             // The executor would cancel all later ticks.
             LOG.warn("node {} could not check its membership", messages.self(), failure);
+            lastFailure = Optional.of("can't check its membership: " + failure + "; restart it");
         }
     }
 
@@ -67,6 +73,11 @@ public final class ReconcilerThread implements MemberMessages.Receiver, AutoClos
     @Override
     public void disconnected(NodeId to) {
         peers.remove(to);
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return lastFailure;
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.balsa.raft.network;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.KnownPeers;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -16,13 +18,15 @@ import java.util.concurrent.TimeUnit;
  */
 // Each task handles its own errors.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class KnownPeersSaver {
+final class KnownPeersSaver implements FallibleTask {
     private static final Log LOG = Log.of(KnownPeersSaver.class);
     private static final long PERIOD_MILLIS = 20_000;
     private static final long LONGEST_WRITE_SECONDS = 5;
 
     private final KnownPeers knownPeers;
     private final ScheduledThreadPoolExecutor thread;
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     KnownPeersSaver(NodeId self, KnownPeers knownPeers) {
         this.knownPeers = knownPeers;
@@ -37,9 +41,11 @@ final class KnownPeersSaver {
     private void save() {
         try {
             knownPeers.save();
+            lastFailure = Optional.empty();
         } catch (StorageException e) {
             // The next save tries again. Until then a restart forgets only facts that the peers will send again.
             LOG.warn("could not save which data directories the other nodes have: {}", e.getMessage());
+            failed(e);
         }
         saveFormats();
     }
@@ -49,7 +55,12 @@ final class KnownPeersSaver {
             knownPeers.formats().save();
         } catch (IOException e) {
             LOG.warn("could not save which command formats the other nodes can read: {}", e.toString());
+            failed(e);
         }
+    }
+
+    private void failed(Exception e) {
+        lastFailure = Optional.of("can't save what it knows of its peers: " + e + "; check its disk");
     }
 
     /** Saves the command formats soon, without waiting for it. A peer that stops now can't send its format again. */
@@ -76,5 +87,10 @@ final class KnownPeersSaver {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return lastFailure;
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.GroupNames;
 import io.balsa.raft.port.GroupTransports;
@@ -35,7 +36,7 @@ import java.util.function.Consumer;
  * The port is open from the start of the first group until {@link #close}. A group that sends a lot leaves room in the queues for the
  * others. Thread-safe.
  */
-public class NettyGroupTransports implements GroupTransports, PeerDirectory {
+public class NettyGroupTransports implements GroupTransports, PeerDirectory, FallibleTask {
     private static final Log LOG = Log.of(NettyGroupTransports.class);
 
     /** The name of the group of a process that has only one. */
@@ -471,6 +472,11 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory {
     }
 
     // ---- the end ---------------------------------------------------------------------------------------------------
+
+    @Override
+    public Optional<String> failure() {
+        return connections.saver.failure();
+    }
 
     @Override
     public void close() {

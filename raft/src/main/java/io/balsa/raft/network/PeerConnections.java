@@ -37,7 +37,7 @@ final class PeerConnections {
     private final GroupTable groups;
     private final Tls tls;
     private final RefusalLog refusals;
-    private final KnownPeersSaver saver;
+    final KnownPeersSaver saver;
     private final Introductions introductions;
     private final PeerFacts facts;
     private final NettyMemberMessages memberMessages;

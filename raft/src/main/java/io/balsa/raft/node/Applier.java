@@ -169,7 +169,7 @@ final class Applier implements Task {
         submit(new Restore(snapshot));
     }
 
-    /** Lets a store try a received checkpoint, which is the first step of restoring it. From any thread. */
+    /** Lets a store try a received checkpoint, or a state its own snapshot, which may take long. From any thread. */
     void validate(Runnable action) {
         restoring.incrementAndGet();
         submit(new Validate(action));
@@ -350,7 +350,7 @@ final class Applier implements Task {
         boolean applied = false;
         reads.beginTurn();
         if (snapshots.isDue()) {
-            activities.run(Part.SNAPSHOT, true, () -> snapshots.cut(stateMachine, clock));
+            activities.run(Part.SNAPSHOT, true, () -> snapshots.cut(stateMachine, clock, this::validate));
             work++;
         }
         boolean hasEntries = !unapplied.isEmpty() && !state.waitsForLog(unapplied.get(0));

@@ -6,6 +6,7 @@ import io.balsa.raft.threads.TaskRunner;
 import io.balsa.raft.threads.TaskSlot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -18,6 +19,8 @@ final class HostBounds {
     private final TaskRunner runner;
     private final Clock clock;
     private final List<Bound> bounds = new ArrayList<>();
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     private record Bound(
             Reclaimer reclaimer,
@@ -48,10 +51,11 @@ final class HostBounds {
             Function<NodeMachinery, CompletableFuture<?>> release) {
         TaskSlot slot = runner.slot(name);
         Reclaimer reclaimer = new Reclaimer(limitBytes, clock, slot);
-        slot.start(
-                reclaimer,
-                failure -> LOG.error(
-                        "the {} of this host's groups are no longer bounded together; restart it", name, failure));
+        slot.start(reclaimer, failure -> {
+            LOG.error("the {} of this host's groups are no longer bounded together; restart it", name, failure);
+            lastFailure =
+                    Optional.of("no longer bounds the " + name + " of its groups, after " + failure + "; restart it");
+        });
         bounds.add(new Bound(reclaimer, bytes, release));
     }
 
@@ -71,5 +75,10 @@ final class HostBounds {
 
     void remove(NodeMachinery node) {
         bounds.forEach(bound -> bound.reclaimer().remove(node));
+    }
+
+    /** Completes "node n1 …" once a reclaimer has failed. */
+    Optional<String> failure() {
+        return lastFailure;
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.hosted.Divergence;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.members.MemberPolicy;
 import io.balsa.raft.port.Health;
@@ -11,12 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What verifications and checkpoints have found out about a node's data, whether its log output works, and its pending membership changes. Thread-safe. */
+/** What verifications and checkpoints have found out about a node's data, whether its background tasks work, and its pending membership changes. Thread-safe. */
 final class NodeConditions implements Vitals.Conditions {
     private final NodeDescription node;
+    private final Optional<SnapshotWriter> writer;
+    private final Optional<SnapshotTransfer> transfer;
 
-    NodeConditions(NodeDescription node) {
+    NodeConditions(NodeDescription node, Optional<SnapshotWriter> writer, Optional<SnapshotTransfer> transfer) {
         this.node = node;
+        this.writer = writer;
+        this.transfer = transfer;
     }
 
     private Optional<Divergence> divergence() {
@@ -47,6 +52,20 @@ final class NodeConditions implements Vitals.Conditions {
             policy.pending()
                     .ifPresent(changes -> found.add(
                             Part.MEMBERSHIP.finding(node.id, false, "has pending membership changes: " + changes)));
+        }
+        return found;
+    }
+
+    @Override
+    public List<Health.Finding> failedTasks() {
+        List<Health.Finding> found = new ArrayList<>();
+        writer.flatMap(SnapshotWriter::failure)
+                .or(() -> transfer.flatMap(SnapshotTransfer::failure))
+                .or(() ->
+                        node.snapshots.orElse(null) instanceof FallibleTask files ? files.failure() : Optional.empty())
+                .ifPresent(failure -> found.add(Part.SNAPSHOT.finding(node.id, false, failure)));
+        if (node.stateMachine instanceof Divergence.Source verified) {
+            verified.digestFailure().ifPresent(failure -> found.add(Part.DIGEST.finding(node.id, false, failure)));
         }
         return found;
     }

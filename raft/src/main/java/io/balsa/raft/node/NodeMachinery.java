@@ -114,7 +114,8 @@ final class NodeMachinery {
                 change -> activities.run(Part.LISTENER, false, () -> node.roleListener.onRoleChange(change)),
                 node.executor);
         watch = new DriverWatch(options.electionTimeout(), announcer::announce);
-        Vitals vitals = new Vitals(node.id, options.electionTimeout(), activities, new NodeConditions(node));
+        Vitals vitals = new Vitals(
+                node.id, options.electionTimeout(), activities, new NodeConditions(node, snapshotWriter, transfer));
         if (node.snapshots.orElse(null) instanceof Checkpoints checkpoints) {
             tasks.add(
                     slot("checkpoint", TaskKind.BULK),

@@ -175,6 +175,11 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
+    /** Why the groups' memory or logs are no longer bounded together, for a warning. Never blocks. */
+    public Optional<String> failure() {
+        return bounds.failure();
+    }
+
     /** Stops all nodes, then the threads and the network. Closing twice does nothing. */
     @Override
     public synchronized void close() {

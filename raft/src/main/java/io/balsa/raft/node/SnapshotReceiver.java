@@ -5,11 +5,13 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.RepeatedFailure;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.Signal;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
@@ -26,6 +28,9 @@ final class SnapshotReceiver implements AutoCloseable {
     static final long REJECTED_WITHOUT_BLAME = REJECTED - 1;
 
     private static final Log LOG = Log.of(SnapshotReceiver.class);
+
+    /** A transfer may fail only at its end, as on a disk that is nearly full. From any thread. */
+    final RepeatedFailure storing;
 
     private final SnapshotStorage storage;
     private final Signal wakeup;
@@ -48,6 +53,7 @@ final class SnapshotReceiver implements AutoCloseable {
     SnapshotReceiver(SnapshotStorage storage, Clock clock, Signal wakeup) {
         this.blame = new CheckpointBlame(clock);
         this.storage = storage;
+        this.storing = new RepeatedFailure(clock::nanoTime, Duration.ofMinutes(1));
         this.wakeup = wakeup;
     }
 
@@ -70,6 +76,9 @@ final class SnapshotReceiver implements AutoCloseable {
         try {
             Input report = validation == null ? store(part) : conclude();
             failed = false;
+            if (report instanceof Input.SnapshotReceived) {
+                storing.succeeded();
+            }
             return Optional.of(report);
         } catch (IOException | StorageException failure) {
             if (!failed) {
@@ -81,6 +90,7 @@ final class SnapshotReceiver implements AutoCloseable {
                         failure);
             }
             failed = true;
+            storing.failed("can't store the snapshot of its leader: " + failure + "; check its disk");
             close();
             return Optional.empty();
         }

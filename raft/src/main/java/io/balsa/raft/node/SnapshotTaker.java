@@ -4,9 +4,11 @@ import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.EntryType;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.SnapshotMetadata;
+import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.StateMachine;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -182,20 +184,27 @@ final class SnapshotTaker {
     }
 
     /** Cuts the snapshot that is due, and gives it to the writer. */
-    void cut(StateMachine stateMachine, Clock clock) {
+    void cut(StateMachine stateMachine, Clock clock, Executor applier) {
         long began = clock.nanoTime();
         SnapshotMetadata metadata = applied == null
                 ? restored
                 : new SnapshotMetadata(applied.index(), applied.term(), applied.timeMillis(), configuration);
-        StateMachine.Snapshot cut = stateMachine.cutSnapshot();
-        lastWasQuick = clock.nanoTime() - began < QUICK_NANOS;
+        SnapshotWriter to = writer.orElseThrow();
+        SnapshotAttempt attempt = to.newAttempt(metadata, applier);
+        StateMachine.Snapshot cut;
+        if (stateMachine instanceof HostedMachine hosted) {
+            // Never counts as quick: by the next cut, it may have grown enough to wait for the disk.
+            cut = hosted.cutSnapshot(attempt);
+        } else {
+            cut = stateMachine.cutSnapshot();
+            lastWasQuick = clock.nanoTime() - began < QUICK_NANOS;
+        }
         if (cut.index() != metadata.index()) {
             cut.close();
             throw new IllegalStateException(
                     "the state machine cut a snapshot at " + cut.index() + " after applying " + metadata.index());
         }
-        SnapshotWriter to = writer.orElseThrow();
-        to.submit(new SnapshotWriter.Cut(cut, metadata, !to.retention().isDue(bytes, entries), wasCancelled));
+        to.submit(new SnapshotWriter.Cut(cut, attempt, !to.retention().isDue(bytes, entries), wasCancelled));
         cancelsInARow = wasCancelled ? cancelsInARow + 1 : 0;
         wasCancelled = false;
         isOwed = false;

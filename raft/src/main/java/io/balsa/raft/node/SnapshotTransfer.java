@@ -7,6 +7,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.hosted.Checkpoints;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.RepeatedFailure;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.SnapshotDamagedException;
 import io.balsa.raft.port.SnapshotStorage;
@@ -15,6 +16,7 @@ import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -73,6 +75,7 @@ final class SnapshotTransfer implements Task {
     private final int partBytes;
     private final RateLimit rateLimit;
     private final SnapshotReceiver receiver;
+    private final RepeatedFailure reading;
 
     /** Present for a state on disk. */
     private final Optional<CheckpointRequests> checkpoints;
@@ -141,6 +144,7 @@ final class SnapshotTransfer implements Task {
         this.partBytes =
                 (int) Math.max(1, Math.min(MAX_PART_BYTES, options.maxSnapshotBytesPerSecond() / MIN_PARTS_PER_SECOND));
         this.rateLimit = new RateLimit(options.maxSnapshotBytesPerSecond(), clock.nanoTime());
+        this.reading = new RepeatedFailure(clock::nanoTime, Duration.ofSeconds(10));
         this.receiver = new SnapshotReceiver(storage, clock, wakeup);
         this.checkpoints = storage instanceof Checkpoints onDemand
                 ? Optional.of(new CheckpointRequests(onDemand, wakeup))
@@ -349,6 +353,7 @@ final class SnapshotTransfer implements Task {
             sender = SnapshotSender.begin(self, send, storage, partBytes, clock.nanoTime());
         } catch (StorageException failure) {
             LOG.warn("the snapshot for {} can't be read", send.peer(), failure);
+            noteUnreadable(failure);
         }
         if (sender.isPresent()) {
             senders.put(send.peer(), sender.get());
@@ -444,9 +449,20 @@ final class SnapshotTransfer implements Task {
         } catch (IOException | StorageException failure) {
             NodeId peer = sender.send().peer();
             LOG.warn("the snapshot at index {} for {} can't be read", sender.index(), peer, failure);
+            noteUnreadable(failure);
             drop(peer);
             failures.put(peer, now + FAILURE_REST_NANOS);
         }
+    }
+
+    private void noteUnreadable(Exception failure) {
+        reading.failed(
+                "can't read its snapshot for a follower: " + failure + "; check its disk, or transfer the leadership");
+    }
+
+    /** Completes "node n1 …" while its disk keeps failing a transfer. From any thread. */
+    Optional<String> failure() {
+        return receiver.storing.failure().or(reading::failure);
     }
 
     /** Replaces a damaged snapshot by a new one of the state machine. */

@@ -9,12 +9,12 @@ import io.balsa.raft.port.StateMachine;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.threads.Signal;
 import io.balsa.raft.threads.Task;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -30,7 +30,7 @@ final class SnapshotWriter implements Task {
      * @param isEarly see {@link Input.SnapshotTaken}
      * @param isRetry whether the attempt before it was cancelled for retaining too much
      */
-    record Cut(StateMachine.Snapshot state, SnapshotMetadata metadata, boolean isEarly, boolean isRetry) {}
+    record Cut(StateMachine.Snapshot state, SnapshotAttempt attempt, boolean isEarly, boolean isRetry) {}
 
     private static final Log LOG = Log.of(SnapshotWriter.class);
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -47,6 +47,7 @@ final class SnapshotWriter implements Task {
     private volatile Exception lastFailure;
     private volatile long failedNanos;
     private volatile boolean stopping;
+    private volatile boolean isClosed;
 
     /** A snapshot that need not be finished. */
     private volatile SnapshotMetadata cancelled;
@@ -133,7 +134,7 @@ final class SnapshotWriter implements Task {
     boolean cancel() {
         Cut cut = waiting.get();
         if (cut != null) {
-            cancelled = cut.metadata();
+            cancelled = cut.attempt().metadata;
         }
         return cut == null;
     }
@@ -143,10 +144,28 @@ final class SnapshotWriter implements Task {
         return failed;
     }
 
+    /** Completes "node n1 …" if the last attempt failed. */
+    Optional<String> failure() {
+        return failed && !stopping
+                ? Optional.of("can't write a snapshot, so its log grows and its backups fail: "
+                        + Objects.requireNonNullElseGet(lastFailure.getMessage(), lastFailure::toString)
+                        + "; remove that cause, and it retries with a later command")
+                : Optional.empty();
+    }
+
+    /** Does no I/O. By the applier only, when this writer is ready. */
+    SnapshotAttempt newAttempt(SnapshotMetadata metadata, Executor applier) {
+        return new SnapshotAttempt(storage, metadata, applier, () -> isUnwanted(metadata));
+    }
+
     /** Takes a snapshot to write. By the applier only, when this writer is ready. */
     void submit(Cut cut) {
         waiting.set(cut);
         wakeup.signal();
+        if (isClosed) {
+            // The node has stopped during the cut, which may have opened a file.
+            onClose();
+        }
     }
 
     /** Ends the writing of a snapshot, since the node stops. */
@@ -162,7 +181,7 @@ final class SnapshotWriter implements Task {
             return 0;
         }
         try (StateMachine.Snapshot state = cut.state()) {
-            write(state, cut.metadata(), cut.isEarly());
+            write(state, cut.attempt(), cut.isEarly());
         }
         waiting.set(null);
         settleRequests();
@@ -176,17 +195,20 @@ final class SnapshotWriter implements Task {
 
     @Override
     public void onClose() {
+        isClosed = true;
         Cut cut = waiting.getAndSet(null);
         if (cut != null) {
             cut.state().close();
+            cut.attempt().close();
         }
     }
 
-    private void write(StateMachine.Snapshot state, SnapshotMetadata metadata, boolean isEarly) {
+    private void write(StateMachine.Snapshot state, SnapshotAttempt attempt, boolean isEarly) {
+        SnapshotMetadata metadata = attempt.metadata;
         try {
-            try (SnapshotStorage.Writing writing = storage.write(metadata)) {
-                state.writeTo(new Stoppable(writing.output(), metadata));
-                writing.publish();
+            try (attempt) {
+                state.writeTo(attempt.output());
+                attempt.publish();
             }
         } catch (IOException | UncheckedIOException | StorageException failure) {
             if (!metadata.equals(cancelled)) {
@@ -220,23 +242,5 @@ final class SnapshotWriter implements Task {
         lastFailure = failure;
         failedNanos = clock.nanoTime();
         failed = true;
-    }
-
-    /** Ends the writing of a large state when the node stops, or the snapshot is cancelled. */
-    private final class Stoppable extends FilterOutputStream {
-        private final SnapshotMetadata metadata;
-
-        Stoppable(OutputStream output, SnapshotMetadata metadata) {
-            super(output);
-            this.metadata = metadata;
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            if (isUnwanted(metadata)) {
-                throw new InterruptedIOException("the snapshot is no longer needed");
-            }
-            out.write(bytes, offset, length);
-        }
     }
 }

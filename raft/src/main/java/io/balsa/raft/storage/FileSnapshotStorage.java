@@ -4,6 +4,7 @@ import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.SnapshotDescription;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.files.PlatformFiles;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
 import io.balsa.raft.port.SnapshotDamagedException;
@@ -26,7 +27,7 @@ import java.util.TreeMap;
  * <p>A file gets the name of a snapshot only when it is complete and synced, and verified if another server sent it. The
  * rename makes it valid. Only one block at a time is held in memory. A damaged file is renamed, never deleted.
  */
-public final class FileSnapshotStorage implements SnapshotStorage {
+public final class FileSnapshotStorage implements SnapshotStorage, FallibleTask {
     private static final Log LOG = Log.of(FileSnapshotStorage.class);
 
     private final Path directory;
@@ -39,6 +40,8 @@ public final class FileSnapshotStorage implements SnapshotStorage {
     private long discardedIndex;
     private Incoming incoming;
     private boolean receives;
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     /** A snapshot on disk. */
     private static final class Stored {
@@ -295,6 +298,7 @@ public final class FileSnapshotStorage implements SnapshotStorage {
             if (snapshots.isEmpty()) {
                 return;
             }
+            lastFailure = Optional.empty();
             snapshots
                     .headMap(snapshots.lastKey(), false)
                     .values()
@@ -303,7 +307,7 @@ public final class FileSnapshotStorage implements SnapshotStorage {
         onDeleted.run();
     }
 
-    private static boolean isDeleted(Stored older) {
+    private boolean isDeleted(Stored older) {
         try {
             Files.deleteIfExists(older.file);
             return true;
@@ -312,6 +316,7 @@ public final class FileSnapshotStorage implements SnapshotStorage {
                 LOG.warn("Cannot delete the old snapshot {}; trying again after the next snapshot", older.file, e);
             }
             older.undeletable = true;
+            lastFailure = Optional.of("can't delete an old snapshot: " + e + "; check its permissions, or delete it");
             return false;
         }
     }
@@ -327,6 +332,11 @@ public final class FileSnapshotStorage implements SnapshotStorage {
                 throw DurableFiles.writeFailure("set aside", found.get().file, e);
             }
         }
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return lastFailure;
     }
 
     @Override

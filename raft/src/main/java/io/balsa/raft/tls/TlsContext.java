@@ -35,7 +35,7 @@ public final class TlsContext {
     private LoadedFiles files;
     private long lookedNanos = System.nanoTime();
     private long warnedNanos = lookedNanos;
-    private String lastFailure = "";
+    private volatile String lastFailure = "";
 
     private TlsContext(TlsOptions options) {
         this.options = options;
@@ -133,6 +133,13 @@ public final class TlsContext {
         return current().own().filter(CertificateDates::endsSoon).isPresent();
     }
 
+    /** Why changed files can't be used, for a node's warning. Never blocks. */
+    public Optional<String> failure() {
+        return Optional.of(lastFailure)
+                .filter(cause -> !cause.isEmpty())
+                .map(cause -> "can't load its changed TLS files, and uses the earlier ones: " + cause);
+    }
+
     private synchronized LoadedFiles current() {
         long now = System.nanoTime();
         if (now - lookedNanos >= LOOK_NANOS) {
@@ -150,6 +157,7 @@ public final class TlsContext {
         // Before the files are read, so that a change while they are read is seen next time.
         List<String> present = versions();
         if (present.equals(versions)) {
+            lastFailure = "";
             return;
         }
         try {

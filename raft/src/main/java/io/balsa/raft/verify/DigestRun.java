@@ -10,6 +10,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** One member's digest for one round: waits for the round's marker, and then runs the state's method on a thread of its own. Thread-safe. */
 final class DigestRun implements Verifiable.Digest {
@@ -25,6 +26,7 @@ final class DigestRun implements Verifiable.Digest {
 
     final long round;
     private final byte[] marker;
+    private final Consumer<Optional<Throwable>> onEnd;
     private final RecordHash hash = new RecordHash();
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final AtomicReference<Outcome> outcome = new AtomicReference<>();
@@ -36,9 +38,11 @@ final class DigestRun implements Verifiable.Digest {
     /** @param text the digest, or why there is none */
     record Outcome(boolean hasDigest, String text, long atNanos) {}
 
-    DigestRun(long round, byte[] marker) {
+    /** @param onEnd gets what the state's method threw, if anything, unless a cancellation may be the cause */
+    DigestRun(long round, byte[] marker, Consumer<Optional<Throwable>> onEnd) {
         this.round = round;
         this.marker = marker;
+        this.onEnd = onEnd;
     }
 
     boolean startsAt(LogEntry entry) {
@@ -82,8 +86,12 @@ final class DigestRun implements Verifiable.Digest {
         thread = DaemonThreads.create(threadName, () -> {
             try {
                 state.digest(this);
+                onEnd.accept(Optional.empty());
                 outcome.compareAndSet(null, new Outcome(true, hash.toHex(), System.nanoTime()));
             } catch (Throwable failure) {
+                if (outcome.get() == null) {
+                    onEnd.accept(Optional.of(failure));
+                }
                 cancel("its digest failed with " + failure);
             } finally {
                 resumed.countDown();

@@ -43,6 +43,7 @@ public final class LocalReplica implements Divergence.Source {
     private volatile Optional<Divergence> divergence;
     private volatile Runnable onDivergence = () -> {};
     private volatile long savedRound;
+    private volatile Optional<String> digestFailure = Optional.empty();
 
     /** Null before the first round. */
     private volatile DigestRun run;
@@ -88,6 +89,17 @@ public final class LocalReplica implements Divergence.Source {
         return divergence;
     }
 
+    @Override
+    public Optional<String> digestFailure() {
+        return digestFailure;
+    }
+
+    private void digestEnded(Optional<Throwable> thrown) {
+        digestFailure = thrown.map(cause -> "can't be verified, since its digest threw " + cause
+                + "; remove that cause, and verify again. If its data is corrupt, " + settings.wayOut());
+        thrown.ifPresent(any -> onDivergence.run());
+    }
+
     /** Sets the listener for a failed verification. It must not block. */
     public void onDivergence(Runnable listener) {
         onDivergence = listener;
@@ -121,6 +133,7 @@ public final class LocalReplica implements Divergence.Source {
 
     /** Call this before a snapshot replaces the state: it may skip the marker, and a digest would retain the former state. */
     public void restoring() {
+        digestFailure = Optional.empty();
         cancel("it has installed a snapshot meanwhile; verify again");
     }
 
@@ -146,7 +159,7 @@ public final class LocalReplica implements Divergence.Source {
             } else if (run != null && (run.isRunning() || run.isCoolingDown())) {
                 return request.reply(Kind.PENDING, "it limits the rate of digests");
             }
-            run = new DigestRun(request.id(), request.data());
+            run = new DigestRun(request.id(), request.data(), this::digestEnded);
         }
         polledNanos = System.nanoTime();
         return request.reply(Kind.PREPARED, settings.version());

@@ -31,6 +31,11 @@ public record VerifiedMachine(StateMachine machine, LocalReplica replica) implem
     }
 
     @Override
+    public Optional<String> digestFailure() {
+        return replica.digestFailure();
+    }
+
+    @Override
     public void read(byte[] query, CompletableFuture<byte[]> reply) {
         machine.read(query, reply);
     }

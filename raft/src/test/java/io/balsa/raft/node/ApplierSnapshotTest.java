@@ -98,13 +98,13 @@ class ApplierSnapshotTest {
         taker.applied(applied(1));
         taker.request();
         assertThat(taker.mayTakeLong()).isTrue();
-        taker.cut(machine, () -> 0);
+        taker.cut(machine, () -> 0, Runnable::run);
         writer.doWork();
 
         taker.applied(applied(2));
         taker.request();
         assertThat(taker.mayTakeLong()).as("after a quick one").isFalse();
-        taker.cut(machine, () -> 0);
+        taker.cut(machine, () -> 0, Runnable::run);
         writer.doWork();
 
         for (int i = 0; i <= 100_000; i++) {
@@ -112,7 +112,7 @@ class ApplierSnapshotTest {
         }
         taker.request();
         assertThat(taker.mayTakeLong()).as("so much later").isTrue();
-        taker.cut(machine, () -> 0);
+        taker.cut(machine, () -> 0, Runnable::run);
         writer.doWork();
 
         taker.restored(new SnapshotMetadata(200_000, 1, 0, one));
@@ -135,7 +135,7 @@ class ApplierSnapshotTest {
         assertThat(taker.isDue()).as("while as many entries would stay").isFalse();
         taker.applied(applied(4));
         assertThat(taker.isDue()).isTrue();
-        taker.cut(machine, () -> 0);
+        taker.cut(machine, () -> 0, Runnable::run);
         writer.doWork();
 
         snapshots.setCostlyLogBytes(5 * entryBytes);

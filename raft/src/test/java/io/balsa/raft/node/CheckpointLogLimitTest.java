@@ -114,7 +114,7 @@ class CheckpointLogLimitTest {
         machine.applyAll(entries);
         writer.submit(new SnapshotWriter.Cut(
                 machine.cutSnapshot(),
-                new SnapshotMetadata(index, 1, 0, Configuration.of(List.of(LEADER))),
+                writer.newAttempt(new SnapshotMetadata(index, 1, 0, Configuration.of(List.of(LEADER))), Runnable::run),
                 false,
                 false));
         writer.doWork();

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import ch.qos.logback.classic.Level;
 import io.balsa.cap.CapStart;
 import io.balsa.discovery.health.HealthChecker;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.NewerDataException;
@@ -107,6 +108,7 @@ public final class ServeCommand implements Callable<Integer> {
                 CapStart cap = new CapStart(config.cap())) {
             CoordinationNode node = NodeStart.start(config, absentFounders, cap, audit, tracing.ofNode());
             try {
+                node.services().register(FallibleTask.PREFIX + "trace export", tracing);
                 NodeStart.beginCap(config, cap, node);
                 // Only now, or the node could be ready before it knows that it lacks the maps.
                 monitoring.show(node);

@@ -2,6 +2,7 @@ package io.balsa.server.node;
 
 import io.balsa.discovery.health.HealthChecker;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.function.BooleanSupplier;
@@ -16,8 +17,10 @@ public final class HealthChecks {
      */
     public static HealthChecker start(ServerConfig config, CoordinationNode node) {
         BooleanSupplier isLeading = () -> node.hasServices() && node.status().role() == Role.LEADER;
-        return config.healthCheck()
+        HealthChecker checker = config.healthCheck()
                 .map(otherwise -> HealthChecker.start(config.bindAddress(), node::openSession, isLeading, otherwise))
                 .orElseGet(() -> HealthChecker.startWithoutChecks(node::openSession, isLeading));
+        node.services().register(FallibleTask.PREFIX + "health checks", (FallibleTask) checker::failure);
+        return checker;
     }
 }

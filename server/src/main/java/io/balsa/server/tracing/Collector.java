@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -46,7 +47,12 @@ final class Collector implements OpenTelemetry, AutoCloseable {
      *
      * @param opened gets the collector, to close it
      */
-    static OpenTelemetry open(TracingConfig config, String clusterId, NodeId node, Consumer<AutoCloseable> opened) {
+    static OpenTelemetry open(
+            TracingConfig config,
+            String clusterId,
+            NodeId node,
+            Consumer<AutoCloseable> opened,
+            Consumer<Optional<String>> onExport) {
         ITS_OWN_LOG.setLevel(Level.OFF);
         String endpoint = endpoint(config, System.getenv());
         // Spans that were refused are not sent again, so that the later ones need not wait.
@@ -63,7 +69,7 @@ final class Collector implements OpenTelemetry, AutoCloseable {
                 .build());
         Collector collector = new Collector(SdkTracerProvider.builder()
                 .setResource(resource)
-                .addSpanProcessor(BatchSpanProcessor.builder(new WatchedExporter(exporter.build(), endpoint))
+                .addSpanProcessor(BatchSpanProcessor.builder(new WatchedExporter(exporter.build(), endpoint, onExport))
                         .setScheduleDelay(BETWEEN_REQUESTS)
                         .build())
                 .build());

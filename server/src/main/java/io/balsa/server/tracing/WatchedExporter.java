@@ -5,7 +5,9 @@ import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** Writes a line to the log when spans can't be sent any more, and another one when they can be sent again. */
 final class WatchedExporter implements SpanExporter {
@@ -13,11 +15,14 @@ final class WatchedExporter implements SpanExporter {
 
     private final SpanExporter exporter;
     private final String endpoint;
+    private final Consumer<Optional<String>> onExport;
     private final AtomicBoolean isFailing = new AtomicBoolean();
 
-    WatchedExporter(SpanExporter exporter, String endpoint) {
+    /** @param onExport gets the reason of a failure, or nothing */
+    WatchedExporter(SpanExporter exporter, String endpoint, Consumer<Optional<String>> onExport) {
         this.exporter = exporter;
         this.endpoint = endpoint;
+        this.onExport = onExport;
     }
 
     @Override
@@ -28,6 +33,7 @@ final class WatchedExporter implements SpanExporter {
     }
 
     private void exported(CompletableResultCode result) {
+        onExport.accept(result.isSuccess() ? Optional.empty() : Optional.of(reasonOf(result.getFailureThrowable())));
         if (isFailing.getAndSet(!result.isSuccess()) == result.isSuccess()) {
             if (result.isSuccess()) {
                 LOG.info("traces are sent to {} again", endpoint);

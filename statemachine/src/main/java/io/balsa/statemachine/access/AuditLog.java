@@ -58,7 +58,8 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
     private final AtomicLong waitingChars = new AtomicLong();
     private final Thread writer = new Thread(this::write, "balsa-audit");
     private volatile boolean isClosing;
-    private boolean isFailing;
+
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     private record Entry(Instant time, String user, String host, String operation, String name, String result) {
         int chars() {
@@ -166,14 +167,15 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
         batch.forEach(entry -> lines.append(lineOf(entry)));
         try {
             store.orElseThrow().append(ByteBuffer.wrap(lines.toString().getBytes(StandardCharsets.UTF_8)));
-            if (isFailing) {
-                isFailing = false;
+            if (lastFailure.isPresent()) {
+                lastFailure = Optional.empty();
                 LOG.info("the audit log is written again; it says that {} events are missing", missing);
             }
         } catch (IOException | RuntimeException failure) {
             leftOut.addAndGet(missing + batch.size());
-            if (!isFailing) {
-                isFailing = true;
+            if (lastFailure.isEmpty()) {
+                lastFailure =
+                        Optional.of("can't write its audit log, and drops events: " + failure + "; check that disk");
                 LOG.error(
                         "the audit log can't be written: {}. The node goes on, and the log leaves out events until it can be"
                                 + " written. If the disk is full, delete other files on it, or enlarge it",
@@ -232,6 +234,11 @@ public final class AuditLog implements AccessObserver, AutoCloseable {
     /** How many events were left out since the last line that says so. */
     long missingEvents() {
         return leftOut.get();
+    }
+
+    /** Why the log can't be written, for the node's warning. Never blocks. */
+    public Optional<String> failure() {
+        return lastFailure;
     }
 
     /** Writes the waiting events, for a limited time, and closes the file. */

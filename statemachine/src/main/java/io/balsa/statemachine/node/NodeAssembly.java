@@ -37,6 +37,7 @@ import io.balsa.raft.verify.VerifiedMachine;
 import io.balsa.raft.verify.Verifier;
 import io.balsa.statemachine.CoordinationStateMachine;
 import io.balsa.statemachine.FormatVersions;
+import io.balsa.statemachine.access.AuditLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,7 @@ final class NodeAssembly {
                         MemoryUse.of(memory, List.of()),
                         capacity.connections(clientLimits.maxConnections())),
                 ApplicationThreads.shared());
+        watchTasks(monitor, parts.all(), tls);
         RaftNode node =
                 parts.start(StateKind.COORDINATION, builder -> builder.transport(description.transport.apply(transport))
                         .stateMachine(new VerifiedMachine(stateMachine, verified))
@@ -187,6 +189,15 @@ final class NodeAssembly {
                 verifier,
                 monitor,
                 parts::close));
+    }
+
+    private void watchTasks(HostMonitor monitor, OpenParts parts, Tls tls) {
+        parts.reportTasksTo(monitor.services());
+        tls.context().ifPresent(context -> monitor.watch("tls", context::failure));
+        description.tracing.ifPresent(tracing -> monitor.watch("tracing", tracing::failure));
+        if (description.accessObserver instanceof AuditLog audit) {
+            monitor.watch("audit log", audit::failure);
+        }
     }
 
     private LocalReplica replicaOf(CoordinationStateMachine stateMachine) {

@@ -5,6 +5,7 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.RaftService;
 import io.opentelemetry.api.OpenTelemetry;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -41,7 +42,7 @@ public final class NodeTracing implements AutoCloseable {
     /** Null before the first traced request. Written by the thread only. */
     private volatile RequestSpans spans;
 
-    private volatile boolean hasFailed;
+    private volatile Optional<String> lastFailure = Optional.empty();
 
     /**
      * Traces the requests that a client has sent in a sampled span.
@@ -83,7 +84,7 @@ public final class NodeTracing implements AutoCloseable {
     }
 
     private void write(ServedRequest request) {
-        if (hasFailed) {
+        if (lastFailure.isPresent()) {
             return;
         }
         try {
@@ -92,9 +93,14 @@ public final class NodeTracing implements AutoCloseable {
             }
             spans.write(request);
         } catch (RuntimeException | LinkageError failure) {
-            hasFailed = true;
+            lastFailure = Optional.of("has stopped tracing, after " + failure + "; remove that cause, and restart it");
             LOG.warn("tracing has failed, so no more requests are traced", failure);
         }
+    }
+
+    /** Why tracing has stopped, for the node's warning. Never blocks. */
+    public Optional<String> failure() {
+        return lastFailure;
     }
 
     /** Ends tracing. Waits up to a second until the last spans are made. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -39,6 +40,7 @@ public final class Finisher implements AutoCloseable {
     private final List<Member> members;
     private final Timer timer;
     private final BooleanSupplier isWanted;
+    private final Map<String, Throwable> unreachable = new ConcurrentSkipListMap<>();
 
     // Used by one look at a time.
     private final Map<Member, CompletableFuture<Optional<UnfinishedTransactions>>> listsInFlight =
@@ -75,8 +77,7 @@ public final class Finisher implements AutoCloseable {
                 return;
             }
             // Also a look that can't begin is followed by another one.
-            Futures.begin(() -> isWanted.getAsBoolean() ? look() : CompletableFuture.completedFuture(0))
-                    .whenComplete((finished, failure) -> start());
+            Futures.begin(() -> isWanted.getAsBoolean() ? look() : skip()).whenComplete((finished, failure) -> start());
         });
     }
 
@@ -91,9 +92,14 @@ public final class Finisher implements AutoCloseable {
         return allOf(lists).thenCompose(answered -> finish(takeAnswered(lists), 0));
     }
 
+    private CompletableFuture<Integer> skip() {
+        unreachable.clear();
+        return CompletableFuture.completedFuture(0);
+    }
+
     /** Finishes what is overdue. A group that is slow or down does not hold up the others: its list counts at the look at which it is there. */
     private CompletableFuture<Integer> look() {
-        members.forEach(member -> listsInFlight.computeIfAbsent(member, Finisher::listOf));
+        members.forEach(member -> listsInFlight.computeIfAbsent(member, this::listOf));
         CompletableFuture<Void> answered = allOf(listsInFlight);
         Runnable cancel = timer.schedule(LOOK_NANOS, () -> answered.complete(null));
         return answered.thenCompose(some -> {
@@ -103,8 +109,21 @@ public final class Finisher implements AutoCloseable {
     }
 
     /** Empty if the group can't be reached. */
-    private static CompletableFuture<Optional<UnfinishedTransactions>> listOf(Member member) {
-        return member.participant().unfinished().handle((list, failure) -> Optional.ofNullable(list));
+    private CompletableFuture<Optional<UnfinishedTransactions>> listOf(Member member) {
+        return member.participant().unfinished().handle((list, failure) -> {
+            unreachable.compute(member.name(), (name, before) -> Futures.unwrap(failure));
+            return Optional.ofNullable(list);
+        });
+    }
+
+    /** Completes "node n1 …" while a group can't be reached. */
+    Optional<String> failure() {
+        // The own cluster has no name, and findings of its own.
+        return unreachable.entrySet().stream()
+                .filter(group -> !isClosed && !group.getKey().isEmpty())
+                .findFirst()
+                .map(group -> "can't finish abandoned transactions with cluster '" + group.getKey() + "': "
+                        + group.getValue() + "; check that cluster, and transactions.clusters");
     }
 
     private static CompletableFuture<Void> allOf(Map<Member, ? extends CompletableFuture<?>> lists) {

@@ -1,6 +1,7 @@
 package io.balsa.transaction.groups;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.statemachine.node.CoordinationNode;
 import io.balsa.statemachine.session.SessionOptions;
@@ -49,6 +50,7 @@ public final class LeftTransactions implements AutoCloseable {
         });
         left.finisher =
                 Optional.of(Finisher.start(left.clients, () -> node.status().role() == Role.LEADER));
+        node.services().register(FallibleTask.PREFIX + "transactions", (FallibleTask) left.finisher.get()::failure);
         return left;
     }
 

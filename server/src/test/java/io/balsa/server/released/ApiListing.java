@@ -25,10 +25,11 @@ final class ApiListing {
 
     private ApiListing() {}
 
-    /** The name of a type and its indented members, followed by the same for its public and protected nested types. */
+    /** The name of a type and its indented members and {@link TypeObligations}, followed by the same for its public and protected nested types. */
     static List<String> linesOf(String name) {
         List<String> lines = new ArrayList<>(List.of(name));
         membersOf(name).forEach(member -> lines.add(" " + member));
+        TypeObligations.of(name).forEach(obligation -> lines.add(" " + obligation));
         ClassReader type = read(name);
         Set<String> nested = new TreeSet<>();
         type.accept(
@@ -104,11 +105,11 @@ final class ApiListing {
         }
     }
 
-    private static boolean has(int access, int anyOf) {
+    static boolean has(int access, int anyOf) {
         return (access & anyOf) != 0;
     }
 
-    private static ClassReader read(String name) {
+    static ClassReader read(String name) {
         try (InputStream file = ApiListing.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
             if (file == null) {
                 throw new AssertionError(name + " is missing: restore it, or add its module to server/pom.xml");

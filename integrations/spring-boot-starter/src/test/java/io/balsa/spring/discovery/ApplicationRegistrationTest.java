@@ -257,7 +257,11 @@ class ApplicationRegistrationTest {
     }
 
     private static final class OtherRegistration extends org.springframework.cloud.client.DefaultServiceInstance
-            implements Registration {}
+            implements Registration {
+        OtherRegistration() {
+            super("other-1", "other", "127.0.0.1", 80, false);
+        }
+    }
 
     @Test
     void honoursTheSwitchesOfSpringCloudAndItsOwn() {

@@ -38,6 +38,31 @@
       <type>${balsa.test.jar.type}</type>
       <scope>test</scope>
     </dependency>
+    <!-- StarterVersionsIT starts PostgreSQL. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-backends</artifactId>
+      <version>${project.version}</version>
+      <type>${balsa.test.jar.type}</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only so that it is built first, with balsa-discovery: ApplicationsIT runs its jar. -->
     <dependency>
       <groupId>io.balsa</groupId>

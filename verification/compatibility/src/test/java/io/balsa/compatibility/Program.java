@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The application in {@code src/test/program}, a module with two mains. */
 final class Program {
@@ -39,15 +37,7 @@ final class Program {
 
     /** Compiles it against the jars as modules. */
     static Program compile(Path classes) throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of("--release", "17", "-d", classes.toString(), "--module-path", joined(Libraries.OWN.jars())));
-        try (Stream<Path> sources = Files.walk(SOURCE)) {
-            sources.map(Path::toString).filter(path -> path.endsWith(".java")).forEach(arguments::add);
-        }
-        int exitCode = ToolProvider.findFirst("javac")
-                .orElseThrow()
-                .run(System.out, System.err, arguments.toArray(String[]::new));
-        assertThat(exitCode).as("of javac").isZero();
+        Javac.compile(SOURCE, classes, "--module-path", Libraries.OWN.jars());
         return new Program(classes);
     }
 

@@ -96,6 +96,11 @@ final class GroupAssembly<M> {
                 .map(found -> name + " serves no reads, so read on another member: " + found.problem());
     }
 
+    /** Present also if no state has a majority. */
+    Optional<String> divergenceProblem() {
+        return verified.divergence().map(found -> name + " has diverged: " + found.problem());
+    }
+
     /** Loads the state from its latest snapshot, as a node's start does, and closes it if it is on disk. */
     void load(LogStorage log, SnapshotStorage snapshots) throws IOException {
         try (SnapshotStorage opened = machine.open(log, snapshots);

@@ -1,14 +1,20 @@
 package io.balsa.raft;
 
+import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.adapter.LogStorageKind;
+import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.NodeMemory;
 import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.BatchingExecutor;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.node.RaftOptions;
 import io.balsa.raft.port.TaskLoop;
 import io.balsa.raft.storage.EncryptionKeys;
+import io.balsa.raft.storage.LogKinds;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.raft.workers.WorkerPool;
 import java.nio.file.Path;
@@ -16,6 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
@@ -37,6 +44,8 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     boolean acceptsClientCertificates;
     boolean hasQuickState;
     int applicationVersion;
+    OptionalInt maxConnections = OptionalInt.empty();
+    TransportLimits transportLimits = TransportLimits.DEFAULT;
 
     /** Gets the name of the group and a command. */
     Optional<BiConsumer<String, byte[]>> validator = Optional.empty();
@@ -86,6 +95,19 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
         return self();
     }
 
+    /**
+     * How the node writes the log in its {@link #dataDirectory}. Each kind reads the logs of the others, so it may change at each start, and differ
+     * between members. The groups of a {@link RaftGroups} share one log. Default: {@link LogStorageKind#SEGMENT}.
+     *
+     * <p>A start that can't work fails before it touches a file: with an {@link IllegalArgumentException} if another kind is combined with {@link
+     * #inMemory}; for {@link LogStorageKind#CHRONICLE}, with an {@link IllegalStateException} that names the missing dependency or JVM flags, or with a
+     * {@link io.balsa.raft.adapter.DataDirectoryException} on a system other than Linux.
+     */
+    public B logStorage(LogStorageKind kind) {
+        settings.logStorage = Objects.requireNonNull(kind, "kind");
+        return self();
+    }
+
     /** Keeps everything in memory, for tests. After a restart, such a node has lost its votes and its log. */
     public B inMemory() {
         settings.keepIn(NodeMemory::new);
@@ -105,6 +127,35 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     /** The host on which the node listens, for example {@code 0.0.0.0}. Default: the host of its member address. */
     public B listenHost(String host) {
         settings.listenHost = Objects.requireNonNull(host, "host");
+        return self();
+    }
+
+    /**
+     * How many clients may connect to this node. Further ones are rejected; operators and other members have a reserve. Default: as many as fit
+     * into the memory budget. The node lowers the number to what the process's limit of open files allows.
+     *
+     * @throws IllegalArgumentException if it is less than 1
+     */
+    public B maxConnections(int max) {
+        if (max < 1) {
+            throw new IllegalArgumentException("the limit of client connections must be at least 1, not " + max);
+        }
+        maxConnections = OptionalInt.of(max);
+        return self();
+    }
+
+    /**
+     * The timeout for connecting to another member, and for the handshake. Default: 2 s and 5 s.
+     *
+     * @throws IllegalArgumentException if it is less than 1 ms, or more than 10 minutes
+     */
+    public B rpcTimeout(Duration timeout) {
+        if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(Duration.ofMinutes(10)) > 0) {
+            throw new IllegalArgumentException("the RPC timeout must be from 1 ms to 10 minutes, not " + timeout);
+        }
+        transportLimits = transportLimits
+                .withConnectTimeoutMillis(timeout.toMillis())
+                .withHandshakeTimeoutMillis(timeout.toMillis());
         return self();
     }
 
@@ -227,6 +278,29 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     public B options(UnaryOperator<RaftOptions.Builder> change) {
         options = Objects.requireNonNull(change, "change");
         return self();
+    }
+
+    /** Checks the settings before anything is opened, and returns the addresses of the members. */
+    Map<NodeId, HostAndPort> checkedMembers() {
+        Map<NodeId, HostAndPort> members = settings.checkedMembers();
+        if (settings.dataDirectory().isEmpty() && settings.logStorage != LogStorageKind.SEGMENT) {
+            throw new IllegalArgumentException("node '" + id + "' keeps its log in memory, so it can't use logStorage("
+                    + settings.logStorage + "); remove that, or replace inMemory() by dataDirectory(…)");
+        }
+        LogKinds.requireAvailable(settings.logStorage);
+        return members;
+    }
+
+    /** Adds the {@link #rpcTimeout} to the limits of a connection on which this node is a client of another. */
+    ServiceConnectionLimits connectionLimits(ServiceConnectionLimits limits, ClientPurpose purpose) {
+        return new ServiceConnectionLimits(
+                limits.maxFrameBytes(),
+                limits.requestTimeoutMillis(),
+                transportLimits.connectTimeoutMillis(),
+                transportLimits.handshakeTimeoutMillis(),
+                limits.keepAliveMillis(),
+                limits.retryMillis(),
+                purpose);
     }
 
     /** The application's executor. By default, threads that end with these parts. */

@@ -12,10 +12,12 @@ import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.heap.FullHeap;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientCapacity;
+import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.GroupClients;
 import io.balsa.raft.network.GroupLinks;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
+import io.balsa.raft.network.ServiceConnectionLimits;
 import io.balsa.raft.network.ServiceLimits;
 import io.balsa.raft.network.Tls;
 import io.balsa.raft.port.MemoryBudget;
@@ -23,7 +25,6 @@ import io.balsa.raft.port.MemoryUse;
 import io.balsa.raft.workers.StateThreads;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -74,7 +75,8 @@ record GroupPort(
         MemoryBudget memory = heap.budget(MemoryBudget.defaultStateBytes(heap.heapBytes()));
         ClientCapacity capacity = ClientCapacity.ofGroups(memory, tls);
         ServiceLimits limits =
-                heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(OptionalInt.empty()));
+                heap.groupServiceLimits().withMaxConnections(capacity.maxConnections(description.maxConnections));
+        ServiceConnectionLimits forwarding = description.connectionLimits(GroupCalls.LIMITS, ClientPurpose.MEMBER);
         ApplicationThreads reads = new ApplicationThreads("balsa-reads-" + description.id, ConcurrentReads.THREADS);
         parts.keep("read threads", reads::close);
         Timer timer = new ThreadTimer("balsa-timer-" + description.id);
@@ -83,8 +85,8 @@ record GroupPort(
                 new GroupClients(identity, limits, capacity),
                 parts.keep(
                         "links",
-                        new GroupLinks((address, group) -> new NettyRaftService(
-                                address, identity.clusterId(), group, GroupCalls.LIMITS, tls, threads))),
+                        new GroupLinks((address, group) ->
+                                new NettyRaftService(address, identity.clusterId(), group, forwarding, tls, threads))),
                 tls,
                 threads,
                 reads,

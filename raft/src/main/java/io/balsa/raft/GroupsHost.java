@@ -2,7 +2,6 @@ package io.balsa.raft;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.DirectoryMarks;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeData;
@@ -29,6 +28,7 @@ import io.balsa.raft.hosted.HostHeartbeats;
 import io.balsa.raft.hosted.Hosting;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.memory.MemoryLogStorage;
+import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.network.NettyRaftService;
 import io.balsa.raft.network.NetworkThreads;
@@ -70,10 +70,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Holds the parts that the groups of a process share, and starts each group. */
 final class GroupsHost implements HostRestores.Trial, AutoCloseable {
@@ -116,6 +118,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     /** From the trial of a restore to the group's next start. */
     private final Map<String, TriedSetup> tried = new ConcurrentHashMap<>();
 
+    private final CompletableFuture<Void> halted = new CompletableFuture<>();
+    private final AtomicBoolean hasHalted = new AtomicBoolean();
     private volatile boolean isClosed;
 
     /** This host's replica of a group, from the beginning of its start to the end of its close. */
@@ -144,6 +148,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         this.parts = parts;
         this.eachGroup = description.eachGroup;
         HostAndPort own = members.get(description.id);
+        settings.dataDirectory().ifPresent(HostDamage::requireSharedLog);
         NodeData data = NodeData.open(parts, settings, settings.dataDirectory().map(GroupLayout::logsOf));
         settings.dataDirectory().ifPresent(path -> parts.keep("lock of the groups", DataDirectory.lockGroups(path)));
         NodeIdentity identity = data.identity(own.toString());
@@ -155,7 +160,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                         identity,
                         settings.listenAddress(own),
                         members,
-                        TransportLimits.DEFAULT,
+                        description.transportLimits,
                         data.openKnownPeers(),
                         port.tls(),
                         threads));
@@ -171,11 +176,14 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         data.directory().ifPresent(directory -> transports.marked(directory.markStart()));
         files = data.directory()
                 .map(directory -> new GroupFiles(
-                        settings.dataDirectory().orElseThrow(), parts.keep("log", SharedGroupLogs.open(directory))));
+                        settings.dataDirectory().orElseThrow(),
+                        parts.keep("log", SharedGroupLogs.open(directory, settings.logStorage))));
         driver = parts.keep(
                 "catalog", new CatalogDriver(description, identity, eachGroup.isPresent(), this, transports, files));
-        ServiceConnectionLimits limits =
-                ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(BackupTransfer.ANSWER_MILLIS);
+        driver.hostCalls.inspectWith(new ReplicaInspector(description, port));
+        ServiceConnectionLimits limits = description.connectionLimits(
+                ServiceConnectionLimits.DEFAULT.withRequestTimeoutMillis(BackupTransfer.ANSWER_MILLIS),
+                ClientPurpose.MEMBER);
         backups = new HostBackups(
                 (address, group) ->
                         new NettyRaftService(address, identity.clusterId(), group, limits, port.tls(), threads),
@@ -210,8 +218,16 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     }
 
     static GroupsHost open(RaftGroups.Builder description, Map<NodeId, HostAndPort> members) {
-        GroupsHost host =
-                OpenParts.create("node " + description.id, parts -> new GroupsHost(description, members, parts));
+        GroupsHost host;
+        try {
+            host = OpenParts.create("node " + description.id, parts -> new GroupsHost(description, members, parts));
+        } catch (RuntimeException failure) {
+            throw description
+                    .settings
+                    .dataDirectory()
+                    .map(path -> HostDamage.withRemedy(failure, HostDamage.remedy(description.id, path)))
+                    .orElse(failure);
+        }
         host.begin(description.balancesLeaders.orElse(description.eachGroup.isPresent()));
         return host;
     }
@@ -220,6 +236,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         Set<String> replicas = driver.catalog.replicas();
         port.clients().servePart(HostService.PART, driver::serve);
         driver.begin();
+        port.eachSecond(this::haltIfLogFailed);
         port.clients().redirect(driver::hostElsewhere);
         if (eachGroup.isPresent()) {
             forEach(replicas, MAX_STARTING, Long.MAX_VALUE, this::startAutomatically);
@@ -229,6 +246,27 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         if (balancesLeaders) {
             balance.begin();
             port.eachSecond(balance::round);
+        }
+    }
+
+    CompletableFuture<Void> halted() {
+        return halted.copy();
+    }
+
+    private Optional<StorageException> logFailure() {
+        return files.flatMap(there -> there.logs().failure());
+    }
+
+    private String whyHalted(StorageException failure) {
+        return "host " + id() + " has halted, since its shared log has failed: " + failure.getMessage()
+                + ". Remove the cause, and restart the host";
+    }
+
+    private void haltIfLogFailed() {
+        Optional<StorageException> failure = logFailure();
+        if (failure.isPresent() && !hasHalted.getAndSet(true)) {
+            LOG.error("{}", whyHalted(failure.get()));
+            tell(() -> halted.completeExceptionally(failure.get()));
         }
     }
 
@@ -383,16 +421,20 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         return Optional.ofNullable(failures.get(group)).map(Throwable::toString);
     }
 
-    /** The replicas that have failed to start, or have halted. */
+    /** The failure of the shared log, and the replicas that have failed to start, halted or diverged. */
     List<String> failedReplicas() {
         Map<String, String> failed = new TreeMap<>();
+        groups.forEach((group, member) -> member.started()
+                .flatMap(started -> started.assembly().divergenceProblem())
+                .ifPresent(problem -> failed.put(group, problem)));
         failures.forEach((group, why) -> failed.put(group, description.nameOf(group) + " has failed to start: " + why));
         groups.forEach((group, member) -> member.started()
                 .map(started -> started.node().halted())
                 .filter(CompletableFuture::isCompletedExceptionally)
                 .map(halted -> halted.handle((never, why) -> why).join())
                 .ifPresent(why -> failed.put(group, description.nameOf(group) + " has halted: " + why.getMessage())));
-        return List.copyOf(failed.values());
+        return Stream.concat(logFailure().map(this::whyHalted).stream(), failed.values().stream())
+                .toList();
     }
 
     /** The replica stops, since an application need not support two states of a group at once. */
@@ -637,13 +679,17 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                     + ". To give up the whole group and free its name, call delete(\"" + group + "\"). To keep it, "
                     + description.wayOut());
         }
-        DataDirectory directory = own.keep(
-                        "data directory", DataDirectory.openOfGroup(path, settings.clusterId, id, electionTimeout))
-                .useKeys(settings.encryption);
-        return new NodeData.Storage(
-                own.keep("log", directory.openLog(logs, group)),
-                own.keep("hard state", directory.openHardState()),
-                own.keep("snapshots", directory.openSnapshots()));
+        try {
+            DataDirectory directory = own.keep(
+                            "data directory", DataDirectory.openOfGroup(path, settings.clusterId, id, electionTimeout))
+                    .useKeys(settings.encryption);
+            return new NodeData.Storage(
+                    own.keep("log", directory.openLog(logs, group)),
+                    own.keep("hard state", directory.openHardState()),
+                    own.keep("snapshots", directory.openSnapshots()));
+        } catch (RuntimeException failure) {
+            throw logFailure().isPresent() ? failure : HostDamage.withRemedy(failure, description.wayOut());
+        }
     }
 
     private static RaftOptions.Builder defaults() {
@@ -696,5 +742,6 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
             tried.forEach((group, trial) -> discardTrial(group, trial.order()));
             parts.close();
         });
+        tell(() -> logFailure().ifPresentOrElse(halted::completeExceptionally, () -> halted.complete(null)));
     }
 }

@@ -43,7 +43,8 @@ public final class Hosts {
 
     /**
      * The hosts that are down or have lost their data, and the groups that lack a voter for that reason, as this host sees them. Also the
-     * groups whose restore has not finished, and this host's failed restores and replicas. The texts are for people. May wait for the disk.
+     * groups whose restore has not finished, this host's failed restores, and its replicas that have failed to start, halted or
+     * {@linkplain RaftGroup#verify diverged}. The texts are for people. May wait for the disk.
      */
     public List<String> problems() {
         return Stream.concat(HostsView.of(own.catalog()).problems().stream(), own.failedReplicas().stream())
@@ -82,6 +83,7 @@ public final class Hosts {
      * Rebuilds the replicas of a host on a running successor, which may have its address, and removes the host.
      *
      * @param successor another host; or the same, after it has started with an empty data directory. Its former directory is then rejected
+     * @return fails also if the host is its own successor, and one of its voters has halted or failed to start
      */
     public CompletableFuture<Void> replace(String host, String successor) {
         return own.changeHosts(calls -> calls.replace(NodeId.of(host), NodeId.of(successor), this::moved));

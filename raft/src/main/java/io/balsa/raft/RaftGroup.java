@@ -2,7 +2,6 @@ package io.balsa.raft;
 
 import io.balsa.raft.adapter.HostAndPort;
 import io.balsa.raft.adapter.NodeIdentity;
-import io.balsa.raft.adapter.TransportLimits;
 import io.balsa.raft.assembly.HeapBounds;
 import io.balsa.raft.assembly.NodeParts;
 import io.balsa.raft.assembly.OpenParts;
@@ -562,7 +561,7 @@ public final class RaftGroup<M> implements AutoCloseable {
                 throw new IllegalArgumentException("node '" + id + "' needs a state to replicate: state(…)");
             }
             // Checked first, so that a wrong setting opens nothing.
-            Map<NodeId, HostAndPort> members = settings.checkedMembers();
+            Map<NodeId, HostAndPort> members = checkedMembers();
             RaftOptions options = checkedOptions(HeapBounds.ofThisProcess().raftOptions());
             Supplier<Tls> ofPeers = () -> Tls.openForNode(tls, members.get(id).host());
             return UsedStates.start(
@@ -578,7 +577,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupPort port = GroupPort.open(this, identity, parts.threads(), parts.runner()::beforeSync, parts.all());
             GroupAssembly<M> assembly = new GroupAssembly<>(
                     this, identity.nodeId(), settings.dataDirectory(), port, ONLY_GROUP, replica, parts.all());
-            NettyTransport connections = parts.connect(port.address(), members, TransportLimits.DEFAULT, port.tls());
+            NettyTransport connections = parts.connect(port.address(), members, transportLimits, port.tls());
             port.clients().serveOnly(ONLY_GROUP);
             connections.serve(port.clients());
             GroupPeers peers = GroupPeers.over(connections, port, options, applicationVersion);

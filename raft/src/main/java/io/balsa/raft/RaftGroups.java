@@ -271,6 +271,16 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
+     * Completes on the executor when this host has stopped: normally after {@link #close}, or exceptionally, within about a second, after a write
+     * or sync of the shared log has failed, as on a full disk. No replica can write from then on, so close the host, or end the process.
+     *
+     * <p>A replica that halts alone does not halt its host; see {@link RaftGroup#halted} and {@link Hosts#problems}.
+     */
+    public CompletableFuture<Void> halted() {
+        return host.halted();
+    }
+
+    /**
      * Stops this process's member of every group. Leaders first transfer their leadership. Closing twice does nothing.
      */
     @Override
@@ -337,10 +347,11 @@ public final class RaftGroups implements AutoCloseable {
          * @throws IllegalArgumentException if a setting is wrong; the message names it
          * @throws io.balsa.raft.adapter.DataDirectoryException if the data directory is in use, is damaged, or belongs
          *     to another node
+         * @throws io.balsa.raft.port.StorageException if the shared log or the catalog is corrupt; the message names the remedy
          * @throws java.io.UncheckedIOException if the node can't listen on its address
          */
         public RaftGroups open() {
-            Map<NodeId, HostAndPort> members = settings.checkedMembers();
+            Map<NodeId, HostAndPort> members = checkedMembers();
             return new RaftGroups(GroupsHost.open(this, members));
         }
     }

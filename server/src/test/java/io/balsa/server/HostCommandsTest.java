@@ -1,12 +1,16 @@
 package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftGroups;
 import io.balsa.raft.ReplicatedState;
 import io.balsa.raft.assembly.LocalPorts;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.storage.DataDirectory;
 import io.balsa.raft.storage.StoreDirectory;
 import io.balsa.raft.tls.TlsOptions;
 import io.balsa.server.support.Cli;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -222,6 +227,145 @@ class HostCommandsTest {
         awaitRestoredOnAll(1);
         assertThat(data.resolve("n2/restores/group-a")).exists();
         hosts.get("n1").create("a", THREE, PROPERTIES).join();
+    }
+
+    /** Stops n3 once it has the group's entries and a snapshot, and returns its directory. */
+    private Path stopThirdHost() {
+        assertThirdHostServes();
+        hosts.get("n3").group("a", Count.class).orElseThrow().snapshotNow().join();
+        hosts.remove("n3").close();
+        return data.resolve("n3");
+    }
+
+    private void assertThirdHostServes() {
+        RaftGroup<Count> replica = await().until(() -> hosts.get("n3").group("a", Count.class), Optional::isPresent)
+                .orElseThrow();
+        assertThat(replica.read(count -> count.value).join()).isEqualTo(1);
+        assertThat(replica.status().voters()).contains(replica.id());
+    }
+
+    private static void corrupt(Path fileOrDirectory) throws IOException {
+        try (Stream<Path> files = Files.walk(fileOrDirectory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[20] ^= 1;
+                Files.write(file, bytes);
+            }
+        }
+    }
+
+    private static Cli.Result discard(Path directory) {
+        return Cli.run("data", "discard", "--data=" + directory, "--yes");
+    }
+
+    private static Cli.Result verify(String what, Path directory) {
+        return Cli.run(what, "verify", "--data=" + directory);
+    }
+
+    private void discardAndReplaceThirdHost() {
+        assertThat(discard(data.resolve("n3")).succeeded()).contains("balsa host replace");
+        open("n3");
+        balsa("host replace n3").succeeded();
+        assertThirdHostServes();
+    }
+
+    @Test
+    void theAdviceAfterACorruptSharedLogLeadsToWorkingReplicas() throws IOException {
+        assertThat(discard(data.resolve("n3")).exitCode()).isEqualTo(ExitCode.DATA_DIRECTORY_IN_USE.code());
+        Path host = stopThirdHost();
+        assertThat(verify("log", host).succeeded()).contains("entries 1 to");
+        assertThat(verify("snapshot", host).succeeded()).contains("group-a");
+        Path logs = host.resolve("logs");
+        corrupt(logs.resolve("log"));
+
+        String command = "balsa data discard --data " + host + " --yes";
+        assertThatThrownBy(() -> open("n3")).hasMessageContainingAll("damaged log", command, "balsa host replace n3");
+        for (Cli.Result result : List.of(verify("log", host), verify("log", logs), discard(logs))) {
+            assertThat(result.exitCode()).isNotZero();
+            assertThat(result.err()).contains(command);
+        }
+        StoreDirectory.delete(logs);
+        assertThatThrownBy(() -> open("n3")).hasMessageContainingAll("is missing", command);
+        assertThat(verify("log", host).err()).contains(command);
+        assertThat(logs).doesNotExist();
+
+        discardAndReplaceThirdHost();
+        assertThat(data.resolve("n3.discarded-1/group-a")).exists();
+        balsa("host replace n3").succeeded();
+    }
+
+    /** Earlier versions began such a log if the directory had none. */
+    @Test
+    @Tag("full")
+    void replacingAHostWithANewLogAndItsOldReplicasFails() throws IOException {
+        Path logs = stopThirdHost().resolve("logs");
+        StoreDirectory.delete(logs);
+        DataDirectory.open(logs, clusterId, NodeId.of("n3")).close();
+        open("n3");
+
+        Cli.Result replaced = balsa("host replace n3");
+        assertThat(replaced.exitCode()).isEqualTo(ExitCode.OUTCOME_UNKNOWN.code());
+        assertThat(replaced.err()).contains("[a] don't run", "balsa data discard");
+        hosts.remove("n3").close();
+        discardAndReplaceThirdHost();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"logs/node.properties", "catalog/a.group"})
+    @Tag("full")
+    void otherCorruptFilesOfAHostHaveTheSameRemedy(String file) throws IOException {
+        Files.writeString(stopThirdHost().resolve(file), "corrupt");
+        assertThatThrownBy(() -> open("n3")).hasMessageContaining("balsa data discard");
+        discardAndReplaceThirdHost();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    @Tag("full")
+    void oneCorruptReplicaIsRebuiltWithoutItsHost(boolean discards) throws IOException {
+        Path host = stopThirdHost();
+        corrupt(host.resolve("group-a/snapshots"));
+        Files.writeString(host.resolve("group-a/hard-state"), "corrupt");
+        assertThat(verify("snapshot", host).err()).contains("group-a", "join(group)");
+        if (discards) {
+            assertThat(discard(host.resolve("group-a")).succeeded()).contains("join(group)");
+        }
+        open("n3");
+        assertThat(hosts.get("n3").hosts().problems().toString()).contains("join(group)");
+        assertThat(balsa("host replace n3").err()).contains("[a] don't run");
+
+        hosts.get("n1")
+                .group("a", Count.class)
+                .orElseThrow()
+                .changeMembers(new MembershipChange.Remove(NodeId.of("n3")))
+                .join();
+        await().until(() -> hosts.get("n3").list().isEmpty());
+        hosts.get("n3").join("a").join();
+        assertThirdHostServes();
+    }
+
+    @Test
+    @Tag("full")
+    void aGroupThatOnlyTheDiscardedHostHadReturnsFromItsBackup() {
+        hosts.get("n3").create("b", List.of("n3"), PROPERTIES).join();
+        hosts.get("n3")
+                .group("b", Count.class)
+                .orElseThrow()
+                .propose(new byte[1])
+                .join();
+        hosts.get("n3").backup(data).join();
+        assertThat(discard(stopThirdHost()).succeeded()).contains("balsa host replace n3", "backups");
+        open("n3");
+        assertThat(balsa("host replace n3").err()).contains("[b] have lost their majority");
+
+        hosts.get("n3").restore("b", data.resolve("b.backup")).join();
+        balsa("host replace n3").succeeded();
+        assertThat(hosts.get("n3")
+                        .group("b", Count.class)
+                        .orElseThrow()
+                        .read(count -> count.value)
+                        .join())
+                .isEqualTo(1);
     }
 
     @ParameterizedTest

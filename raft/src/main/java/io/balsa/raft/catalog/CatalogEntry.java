@@ -81,8 +81,8 @@ public record CatalogEntry(
         output.write(bytes);
     }
 
-    /** @throws IllegalArgumentException if the bytes are malformed, or of a later version */
-    static CatalogEntry decode(byte[] bytes) {
+    /** Throws an {@link IllegalArgumentException} if the bytes are malformed, or of a later version. */
+    public static CatalogEntry decode(byte[] bytes) {
         return read(new DataInputStream(new ByteArrayInputStream(bytes)));
     }
 

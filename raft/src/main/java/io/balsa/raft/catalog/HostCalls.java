@@ -41,14 +41,26 @@ public final class HostCalls {
         void moved(int replicas, int total);
     }
 
+    /** Asks a host which of its replicas don't run. The catalog only knows which it has. */
+    public interface Inspector {
+        /** Does not block. Completes with their groups, and fails if the host does not respond. */
+        CompletableFuture<Set<String>> failedReplicas(String address);
+    }
+
     private final GroupCatalog catalog;
     private final long timeoutTicks;
     private final List<Call> calls = new ArrayList<>();
+    private volatile Inspector inspector = address -> CompletableFuture.completedFuture(Set.of());
     private boolean isClosed;
 
     public HostCalls(GroupCatalog catalog, Duration timeout) {
         this.catalog = catalog;
         this.timeoutTicks = timeout.toMillis() / GroupCatalog.TICK_MILLIS + 1;
+    }
+
+    /** Without this, a replica counts as rebuilt if its host has it. */
+    public void inspectWith(Inspector newInspector) {
+        inspector = newInspector;
     }
 
     private abstract class Call {
@@ -179,6 +191,9 @@ public final class HostCalls {
         /** Empty to replace the disk of a known host. */
         private final Optional<String> address;
 
+        /** Null until the replicas are in place. */
+        private CompletableFuture<Set<String>> inspection;
+
         Admission(NodeId host, Optional<String> address, Progress progress) {
             super(address.isPresent() ? "add" : "replace", host, progress);
             this.address = address;
@@ -201,7 +216,34 @@ public final class HostCalls {
 
         @Override
         boolean hasSucceeded() {
-            return isUp(host) && hasQuorum() && (address.isPresent() || await(lost())) && hasTakenEffect();
+            return isUp(host)
+                    && hasQuorum()
+                    && (address.isPresent() || await(lost()))
+                    && hasTakenEffect()
+                    && (address.isPresent() || replicasRun());
+        }
+
+        /** A host that has kept its catalog still reports its replicas, so none of them is rebuilt, even if it is dead. */
+        private boolean replicasRun() {
+            if (inspection == null || inspection.isCompletedExceptionally()) {
+                inspection =
+                        inspector.failedReplicas(catalog.host.addressOf(host).orElse(entry().address()));
+            }
+            if (!require(
+                    inspection.isDone() && !inspection.isCompletedExceptionally(),
+                    "it does not report whether its replicas run")) {
+                return false;
+            }
+            List<Name> failed = catalog.namesOn(host).stream()
+                    .filter(name -> inspection.join().contains(name.group)
+                            && name.known.membersOn(host).stream().anyMatch(name.known.members()::isVoter))
+                    .toList();
+            if (!failed.isEmpty()) {
+                throw failure("its replicas of " + describe(failed)
+                        + " don't run; `balsa status` has the causes. To rebuild them, stop the host,"
+                        + " set its whole data directory aside with `balsa data discard`, and start it again");
+            }
+            return true;
         }
 
         private List<Name> lost() {

@@ -21,7 +21,7 @@ import java.nio.file.Path;
  */
 final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "lock";
-    private static final String FILE_OF_GROUPS = "groups.lock";
+    static final String FILE_OF_GROUPS = "groups.lock";
 
     /** Null for the directory of a group, which the lock of its host covers. */
     private final FileClaim claim;
@@ -98,6 +98,15 @@ final class DirectoryLock implements AutoCloseable {
             throw new DataDirectoryException(
                     Reason.NOT_WRITABLE, "data directory " + directory + " cannot be read: " + e, e);
         }
+    }
+
+    /** Locks the directory of a stopped host, which may have lost that of its log. */
+    static DirectoryLock forReadingHost(Path host) {
+        Path logs = GroupLayout.logsOf(host);
+        return Files.notExists(logs.resolve(FILE))
+                        && DirectoryIdentity.peekOwner(logs).isEmpty()
+                ? forGroups(host)
+                : forReading(logs);
     }
 
     private static void create(Path file) throws IOException {

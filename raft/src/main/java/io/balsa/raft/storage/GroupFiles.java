@@ -76,7 +76,7 @@ public final class GroupFiles {
                 && StoppedGroup.nameOf(replica).isEmpty();
     }
 
-    private static SortedSet<String> namesIn(Path parent) {
+    static SortedSet<String> namesIn(Path parent) {
         try (Stream<Path> files = Files.list(parent)) {
             return new TreeSet<>(
                     files.map(file -> file.getFileName().toString()).toList());
@@ -93,8 +93,7 @@ public final class GroupFiles {
                 entries.put(group, read(entryFile(catalog, group)));
             } catch (StorageException corrupt) {
                 if (logs.has(group) || Files.exists(directoryOf(group))) {
-                    throw new StorageException(
-                            corrupt.getMessage() + "; if it stays unreadable, see `balsa host replace`", corrupt);
+                    throw corrupt;
                 }
                 LOG.warn("{}; this host gets the entry from the others", corrupt.getMessage());
                 entries.put(group, new byte[0]);
@@ -107,6 +106,17 @@ public final class GroupFiles {
             }
         }
         return entries;
+    }
+
+    /** The entries of a host that has lost its shared log; otherwise none. */
+    public static List<byte[]> entriesWithoutLog(Path directory) {
+        Path catalog = directory.resolve(CATALOG);
+        return Files.exists(catalog)
+                        && Files.notExists(GroupLayout.logsOf(directory).resolve(DataDirectory.LOG))
+                ? groupsIn(catalog).stream()
+                        .map(group -> read(entryFile(catalog, group)))
+                        .toList()
+                : List.of();
     }
 
     private static Path entryFile(Path parent, String group) {

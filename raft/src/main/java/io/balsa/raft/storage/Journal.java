@@ -7,6 +7,7 @@ import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -87,9 +88,12 @@ final class Journal implements AutoCloseable {
         return durableIndex;
     }
 
-    /** The bytes of the entries from an index on. */
-    synchronized long bytesFrom(long index) {
-        return size.from(index);
+    /** The bytes of the entries from an index on. The padding after a sync counts, since it may be many times the size of the entries. */
+    long bytesFrom(long index) {
+        long onDisk = log instanceof HasSegments ? log.sizeInBytes(index, log.lastIndex()) : 0;
+        synchronized (this) {
+            return Math.max(onDisk, size.from(index));
+        }
     }
 
     /**
@@ -291,6 +295,10 @@ final class Journal implements AutoCloseable {
         if (closed) {
             throw new StorageException("the shared log in " + where + " was closed");
         }
+    }
+
+    Optional<StorageException> failure() {
+        return Optional.ofNullable(failure);
     }
 
     boolean isUsable() {

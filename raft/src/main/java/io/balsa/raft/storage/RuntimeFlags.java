@@ -58,7 +58,11 @@ public final class RuntimeFlags {
     public static void require() {
         List<String> missing = missing();
         if (!missing.isEmpty()) {
-            throw new MissingRuntimeFlagsException(missing);
+            Module balsa = RuntimeFlags.class.getModule();
+            String users = balsa.isNamed() ? balsa.getName() + ",chronicle.core" : "ALL-UNNAMED";
+            throw new MissingRuntimeFlagsException(missing.stream()
+                    .map(flag -> flag.replace("ALL-UNNAMED", users))
+                    .toList());
         }
     }
 }

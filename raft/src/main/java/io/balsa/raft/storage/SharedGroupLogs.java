@@ -142,6 +142,11 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
         return storeId;
     }
 
+    /** The failed write or sync after which no group can write. Does not block. */
+    public Optional<StorageException> failure() {
+        return journal.failure();
+    }
+
     /** The names of the groups whose logs are here. */
     public SortedSet<String> groups() {
         return new TreeSet<>(groups.keySet());

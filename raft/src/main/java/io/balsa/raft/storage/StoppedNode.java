@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,11 +18,13 @@ public final class StoppedNode implements AutoCloseable {
     private final Path directory;
     private final DirectoryLock lock;
     private final EncryptionKeys keys;
+    private final boolean isHost;
 
-    private StoppedNode(Path directory, DirectoryLock lock, EncryptionKeys keys) {
+    private StoppedNode(Path directory, DirectoryLock lock, EncryptionKeys keys, boolean isHost) {
         this.directory = directory;
         this.lock = lock;
         this.keys = keys;
+        this.isHost = isHost;
     }
 
     /**
@@ -40,7 +43,19 @@ public final class StoppedNode implements AutoCloseable {
      * @throws DataDirectoryException if its node runs, or it is not the data directory of a node
      */
     public static StoppedNode open(Path directory, EncryptionKeys keys) {
-        return new StoppedNode(directory, DirectoryLock.forReading(directory), keys);
+        return new StoppedNode(directory, DirectoryLock.forReading(directory), keys, false);
+    }
+
+    /** Like {@link #open(Path, EncryptionKeys)}, but also accepts the directory of a host of many groups, to verify or discard it. */
+    public static StoppedNode openNodeOrHost(Path directory, EncryptionKeys keys) {
+        return StoppedHost.isHost(directory)
+                ? new StoppedNode(directory, DirectoryLock.forReadingHost(directory), keys, true)
+                : open(directory, keys);
+    }
+
+    /** The directory with the identity and the log. */
+    private Path logOwner() {
+        return isHost ? GroupLayout.logsOf(directory) : directory;
     }
 
     /**
@@ -59,7 +74,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** The owner that the directory names. Empty if it names none. */
     public Optional<DataDirectory.Identity> identity() {
-        return DirectoryIdentity.peekOwner(directory);
+        return DirectoryIdentity.peekOwner(logOwner());
     }
 
     /**
@@ -78,9 +93,9 @@ public final class StoppedNode implements AutoCloseable {
      * notes list them. If the node's log is in a shared log, a note says so.
      */
     public LogReport verifyLog() {
-        DirectoryIdentity.requireNotNewer(directory);
+        DirectoryIdentity.requireNotNewer(logOwner());
         LogReport report = new LogVerifier(
-                        directory.resolve(DataDirectory.LOG), DirectoryIdentity.peekIsOfGroups(directory))
+                        logOwner().resolve(DataDirectory.LOG), isHost || DirectoryIdentity.peekIsOfGroups(directory))
                 .verify();
         return DirectoryIdentity.peekSharedLog(directory)
                 .map(shared -> report.withNote(placeOf(shared) + "; check the directory with that store id"))
@@ -89,6 +104,20 @@ public final class StoppedNode implements AutoCloseable {
 
     /** Reads and checks all snapshots. */
     public SnapshotReport verifySnapshots() {
+        if (!isHost) {
+            return verifySnapshots(directory, keys);
+        }
+        List<SnapshotReport> reports = StoppedHost.replicasIn(directory).stream()
+                .map(replica -> verifySnapshots(replica, keys))
+                .toList();
+        return new SnapshotReport(
+                directory,
+                reports.stream().flatMap(report -> report.whole().stream()).toList(),
+                reports.stream().flatMap(report -> report.notes().stream()).toList(),
+                reports.stream().flatMap(report -> report.damages().stream()).toList());
+    }
+
+    private static SnapshotReport verifySnapshots(Path directory, EncryptionKeys keys) {
         DirectoryIdentity.requireNotNewer(directory);
         return new SnapshotVerifier(
                         directory.resolve(DataDirectory.SNAPSHOTS),
@@ -96,7 +125,7 @@ public final class StoppedNode implements AutoCloseable {
                         DirectoryIdentity.peekSharedLog(directory).map(StoppedNode::placeOf),
                         new DataEncryption(
                                 keys,
-                                identity()
+                                ownerOf(directory)
                                         .map(DataDirectory.Identity::clusterId)
                                         .orElse(""),
                                 directory))

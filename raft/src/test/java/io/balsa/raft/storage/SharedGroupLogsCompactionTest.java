@@ -99,6 +99,26 @@ class SharedGroupLogsCompactionTest {
         assertWhole(logs.of("large", STORE_ID), 1, 3_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void paddingCountsTowardTheLimit(boolean hasIdleGroup) throws IOException {
+        logs.close();
+        logs = SharedGroupLogs.open(
+                SegmentLogStorage.openPadded(directory, SMALL, Syncer.DISK), "test", STORE_ID, SMALL.segmentBytes());
+        if (hasIdleGroup) {
+            appendTo(logs.of("idle", STORE_ID), 1);
+        }
+        LogStorage log = logs.of("busy", STORE_ID);
+        for (int index = 1; index <= 300; index++) {
+            log.append(entries(index, 1, 1));
+            log.sync();
+            log.truncatePrefix(Math.max(1, index - 10));
+            logs.idle();
+            assertThat(bytesOnDisk()).isLessThan(SPARED_BYTES);
+        }
+        assertWhole(log, 290, 300);
+    }
+
     private void flipBitIn(String text) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {

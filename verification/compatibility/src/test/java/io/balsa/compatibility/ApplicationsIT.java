@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +82,56 @@ class ApplicationsIT {
                 Jdk.ofThisTest(),
                 List.of("--module-path", Program.joined(modules), "--module", "balsa.program/" + Program.THREE_NODES),
                 directory));
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Balsa supports Chronicle Queue only on Linux")
+    void groupsOnChronicleQueue() throws Exception {
+        Application application = plain().with(Path.of("applications/chronicle/Counter.java"), "shop/Counter.java");
+        application.build(
+                "compile", bom(), dependencies(Application.fromDocument("docs/embedding.md", "chronicle-queue")));
+        List<String> flags = Files.readAllLines(Application.ROOT.resolve("docs/embedding.md")).stream()
+                .filter(line -> line.startsWith("--add-"))
+                .toList();
+        List<Path> all = new ArrayList<>(application.libraries());
+        all.add(application.classes());
+        List<Path> withoutLibrary = all.stream()
+                .filter(jar -> !jar.getFileName().toString().startsWith("chronicle-"))
+                .toList();
+
+        assertThat(runCounter(Jdk.ofThisTest(), flags, withoutLibrary))
+                .hasSize(2)
+                .allMatch(line -> line.contains("net.openhft:chronicle-queue"));
+        assertThat(runCounter(Jdk.ofThisTest(), List.of(), all)).hasSize(2).allSatisfy(line -> assertThat(line)
+                .contains(flags));
+        assertThat(directory.resolve("data")).doesNotExist();
+        int runs = 0;
+        for (Jdk jdk : Jdk.all()) {
+            runs++;
+            assertThat(runCounter(jdk, flags, all)).containsExactly("group: run " + runs, "host: run " + runs);
+        }
+
+        List<String> asModules = new ArrayList<>(List.of(
+                "--module-path",
+                Program.joined(application.libraries()),
+                "--add-modules=io.balsa.raft,chronicle.queue"));
+        List<String> ofModules = flags.stream()
+                .map(flag -> flag.replace("ALL-UNNAMED", "io.balsa.raft,chronicle.core"))
+                .toList();
+        assertThat(runCounter(Jdk.ofThisTest(), asModules, List.of(application.classes()))
+                        .get(0))
+                .contains(ofModules);
+        asModules.addAll(ofModules);
+        assertThat(runCounter(Jdk.ofThisTest(), asModules, List.of(application.classes())))
+                .contains("host: run " + (runs + 1));
+    }
+
+    private List<String> runCounter(Jdk jdk, List<String> flags, List<Path> classPath) throws Exception {
+        List<String> program = new ArrayList<>(flags);
+        program.addAll(List.of("-cp", Program.joined(classPath), "shop.Counter"));
+        Ended ended = Program.run(jdk, program, directory);
+        assertThat(ended.exitCode()).as("%s", ended.errors()).isZero();
+        return ended.output();
     }
 
     @Test

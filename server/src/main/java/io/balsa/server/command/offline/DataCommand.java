@@ -10,6 +10,7 @@ import io.balsa.server.Subcommands;
 import io.balsa.server.command.Output;
 import io.balsa.server.json.JsonObject;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,7 @@ public final class DataCommand {
                     boolean confirmed,
             @Mixin Output output) {
         try (StoppedNode node = data.open()) {
+            data.requireDiscardable();
             Optional<DataDirectory.Identity> identity = node.identity();
             String who = identity.map(owner -> NodeId.of(owner.nodeId()).name()).orElse("ID");
             if (!confirmed) {
@@ -49,8 +51,10 @@ public final class DataCommand {
                                 + " would lose the entries that it acknowledged and its votes, and come back as a new"
                                 + " member; to discard the data all the same, add --yes");
             }
+            List<String> lines = new ArrayList<>(nextSteps(data, who));
             Path target = node.discard();
-            output.print(json(identity, target), lines(who, target));
+            lines.add(0, "The data now lies in " + target + "; delete it when you do not need it any more.");
+            output.print(json(identity, target), lines);
         } catch (DataDirectoryException e) {
             throw StoppedNodeData.failure(e);
         }
@@ -64,9 +68,16 @@ public final class DataCommand {
                 .with("movedTo", target.toString());
     }
 
-    private static List<String> lines(String who, Path target) {
+    private static List<String> nextSteps(StoppedNodeData data, String who) {
+        if (data.host().isPresent()) {
+            return List.of(
+                    "Start the host's application. Then, against another host of the cluster:",
+                    "  balsa host replace " + who,
+                    "Restore groups without a majority on other hosts from their backups.");
+        } else if (data.isReplica()) {
+            return List.of("Now " + StoppedNodeData.REPLICA_REMEDY + ".");
+        }
         return List.of(
-                "The data now lies in " + target + "; delete it when you do not need it any more.",
                 "Start the node with balsa serve. It waits to be let back in. Then, against a running node of the cluster:",
                 "  balsa member restore " + who);
     }

@@ -34,7 +34,7 @@ public final class LogCommand {
         }
         output.print(json(report), lines(report));
         if (!report.damages().isEmpty()) {
-            throw new CommandFailure(ExitCode.DATA_DAMAGED, damaged("log", report.damages()));
+            throw new CommandFailure(ExitCode.DATA_DAMAGED, damaged("log", report.damages(), data.logRemedy()));
         }
     }
 
@@ -103,9 +103,9 @@ public final class LogCommand {
         return json;
     }
 
-    static String damaged(String what, List<Damage> damages) {
+    static String damaged(String what, List<Damage> damages, String remedy) {
         return "the " + what + " is damaged: " + damages.get(0)
                 + (damages.size() > 1 ? " (and " + (damages.size() - 1) + " more)" : "")
-                + "; to discard the data of this node, so that the machine can join again: balsa data discard";
+                + "; " + remedy;
     }
 }

@@ -51,7 +51,8 @@ public final class SnapshotCommand {
         }
         output.print(json(report), lines(report));
         if (!report.damages().isEmpty()) {
-            throw new CommandFailure(ExitCode.DATA_DAMAGED, LogCommand.damaged("snapshot", report.damages()));
+            throw new CommandFailure(
+                    ExitCode.DATA_DAMAGED, LogCommand.damaged("snapshot", report.damages(), data.snapshotRemedy()));
         }
     }
 
@@ -82,7 +83,7 @@ public final class SnapshotCommand {
         for (SnapshotReport.Whole whole : report.whole()) {
             SnapshotMetadata metadata = whole.description().metadata();
             rows.add(List.of(
-                    String.valueOf(whole.file().getFileName()),
+                    report.directory().relativize(whole.file()).toString(),
                     Long.toString(metadata.index()),
                     Long.toString(metadata.term()),
                     Long.toString(whole.description().sizeBytes()),

@@ -80,7 +80,7 @@ record GroupPort(
         ApplicationThreads reads = new ApplicationThreads("balsa-reads-" + description.id, ConcurrentReads.THREADS);
         parts.keep("read threads", reads::close);
         Timer timer = new ThreadTimer("balsa-timer-" + description.id);
-        return new GroupPort(
+        GroupPort port = new GroupPort(
                 identity.clientAddress(),
                 new GroupClients(identity, limits, capacity),
                 parts.keep(
@@ -103,6 +103,9 @@ record GroupPort(
                                 MemoryUse.of(memory, List.of()),
                                 capacity.connections(limits.maxConnections())),
                         ApplicationThreads.shared()));
+        parts.reportTasksTo(port.monitor.services());
+        tls.context().ifPresent(context -> port.monitor.watch("tls", context::failure));
+        return port;
     }
 
     /** Runs a quick check once a second, until the port is closed. */

@@ -210,6 +210,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 new RaftHost(description.id, bootstraps, SystemClock.INSTANCE, options.maxSnapshotBytesPerSecond()));
         heartbeats = new HostHeartbeats(transports.memberMessages(), SystemClock.INSTANCE, Incarnation::hostOf);
         heartbeats.start(host.slot("heartbeats"));
+        port.monitor().watch("heartbeats", heartbeats);
+        port.monitor().watch("bounds", host::failure);
         parts.keep("monitor", port.monitor().start(transports.memberMessages(), TaskRunner.ownThreads()::watch));
         data.directory()
                 .ifPresent(directory -> parts.keep(

@@ -188,7 +188,11 @@ public final class JdbcFence {
             if (e.getSQLState() == null || !e.getSQLState().startsWith(CONSTRAINT_VIOLATION)) {
                 throw e;
             }
-            connection.rollback(before);
+            try {
+                connection.rollback(before);
+            } catch (SQLException ofRollback) {
+                PostgresSetting.throwUnlessReleasedByDriver(connection, ofRollback);
+            }
             return false;
         }
     }

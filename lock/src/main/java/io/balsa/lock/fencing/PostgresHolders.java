@@ -7,7 +7,6 @@ import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -188,23 +187,13 @@ final class PostgresHolders {
         return connection.getMetaData().getDatabaseMajorVersion() >= 14 ? IDLE_AT : IDLE_AT_BEFORE_14;
     }
 
-    /** Connections belong to the user that logged in, so a role from SET ROLE has no access to them. The rollback restores the role. */
+    /** Connections belong to the user that logged in, so a role from SET ROLE has no access to them. */
     private <T> List<T> queryAsLogin(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        savepoint(connection, "SAVEPOINT");
+        PostgresSetting role = PostgresSetting.override(connection, "role", "none");
         try {
-            hasRows(connection, "SELECT set_config('role', 'none', true)");
             return query(connection, sql, reader, parameters);
         } finally {
-            savepoint(connection, "ROLLBACK TO", "RELEASE");
-        }
-    }
-
-    /** Uses SQL, since the driver rejects JDBC's savepoints in an XA transaction. */
-    static void savepoint(Connection connection, String... commands) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String command : commands) {
-                statement.execute(command + " balsa_guard");
-            }
+            role.rollBack();
         }
     }
 

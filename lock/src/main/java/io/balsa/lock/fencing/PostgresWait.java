@@ -34,7 +34,6 @@ final class PostgresWait {
     private static final long INVISIBLE_WAIT_MILLIS = 60_000;
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
-    private static final String SET_LOCK_TIMEOUT = "SELECT set_config('lock_timeout', ?::text, true)";
 
     private static final String TIMEOUTS =
             """
@@ -51,7 +50,6 @@ final class PostgresWait {
     private final String resource;
     private final Write write;
     private final long deadlockTimeoutMillis;
-    private final long lockTimeoutMillis;
     private final long fenceLimitMillis;
     private final long databaseLimitMillis;
 
@@ -62,8 +60,7 @@ final class PostgresWait {
         this.write = write;
         List<Long> timeouts = PostgresHolders.query(connection, TIMEOUTS, result -> result.getLong(1));
         deadlockTimeoutMillis = timeouts.get(0);
-        lockTimeoutMillis = timeouts.get(1);
-        databaseLimitMillis = Math.min(asLimit(lockTimeoutMillis), asLimit(timeouts.get(2)));
+        databaseLimitMillis = Math.min(asLimit(timeouts.get(1)), asLimit(timeouts.get(2)));
         fenceLimitMillis = asLimit(TimeUnit.SECONDS.toMillis(row.waitSeconds()));
     }
 
@@ -171,16 +168,15 @@ final class PostgresWait {
 
     /** Returns false if the row stays locked, or throws if there was no time left. */
     private boolean tryWrite(long timeoutMillis) throws SQLException {
-        PostgresHolders.savepoint(connection, "SAVEPOINT");
+        PostgresSetting timeout =
+                PostgresSetting.override(connection, "lock_timeout", Long.toString(Math.max(1, timeoutMillis)));
         try {
-            PostgresHolders.hasRows(connection, SET_LOCK_TIMEOUT, Math.max(1, timeoutMillis));
             write.run();
-            PostgresHolders.hasRows(connection, SET_LOCK_TIMEOUT, lockTimeoutMillis);
-            PostgresHolders.savepoint(connection, "RELEASE");
+            timeout.restore();
             return true;
         } catch (RuntimeException e) {
             // After a stale token, the transaction is still usable, and must get its lock_timeout back.
-            PostgresHolders.savepoint(connection, "ROLLBACK TO", "RELEASE");
+            timeout.rollBack();
             throw e;
         } catch (SQLException e) {
             if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
@@ -189,7 +185,7 @@ final class PostgresWait {
             if (timeoutMillis <= 0) {
                 throw fenceLimitMillis <= databaseLimitMillis ? row.timedOut(resource, row.waitSeconds(), e) : e;
             }
-            PostgresHolders.savepoint(connection, "ROLLBACK TO", "RELEASE");
+            timeout.rollBack();
             return false;
         }
     }

@@ -437,4 +437,32 @@ class FrozenHolderTest {
                         Objects.requireNonNullElse(databaseMillis, Long.MAX_VALUE)))
                 .isEqualTo(idleMillis);
     }
+
+    @ParameterizedTest
+    @CsvSource({"always,true,false", "always,true,true", "always,false,false", "conservative,true,false"})
+    void aContendedGuardWorksWithTheDriversOwnSavepoints(String autosave, boolean cleanup, boolean isFrozen)
+            throws Exception {
+        String options = APP + "&autosave=" + autosave + "&cleanupSavepoints=" + cleanup;
+        String resource = options + isFrozen;
+        try (Connection first = postgres.begin(options);
+                Connection next = postgres.begin(options)) {
+            execute(first, "SET ROLE tenant");
+            execute(next, "SET LOCAL ROLE tenant");
+            FENCE.guard(first, resource, 1);
+            Future<?> guard = guardAsync(isFrozen ? QUICK : FENCE, next, resource, 2);
+            if (!isFrozen) {
+                execute(first, "RESET ROLE");
+                await().until(() ->
+                        valueOf(first, "bool_and(granted) FROM pg_locks").equals("f") || guard.isDone());
+                first.commit();
+            }
+            guard.get();
+            assertThatThrownBy(() -> FENCE.guard(next, resource, 1)).isInstanceOf(StaleTokenException.class);
+            assertThat(valueOf(next, "current_user || current_setting('lock_timeout')"))
+                    .isEqualTo("tenant0");
+            next.commit();
+            assertThat(valueOf(next, "newest_token FROM tenant.fence WHERE resource_name = '" + resource + "'"))
+                    .isEqualTo("2");
+        }
+    }
 }

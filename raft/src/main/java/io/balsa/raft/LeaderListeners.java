@@ -36,6 +36,9 @@ final class LeaderListeners implements RoleListener {
     /** From before a call of {@code started} until after that of {@code stopped}. */
     private volatile boolean hasLeaderWork;
 
+    /** The thread that is calling {@code stopped}, or null. */
+    private volatile Thread stopping;
+
     private final Executor executor;
     private final Consumer<Optional<Health.Finding>> failedStarts;
 
@@ -204,6 +207,14 @@ final class LeaderListeners implements RoleListener {
         }
     }
 
+    /**
+     * Whether the calling thread must no longer regard this member as the leader. Work that polls for that has to finish before {@code
+     * stopped()} can return, but that method itself may ask before it proposes its last commands.
+     */
+    boolean hasResigned() {
+        return isClosing && !Thread.currentThread().equals(stopping);
+    }
+
     /** Waits a moment until the listeners know of the end: the application closes next what their work uses. */
     void close() {
         if (hasListeners && !Thread.currentThread().equals(drainer.get())) {
@@ -264,7 +275,9 @@ final class LeaderListeners implements RoleListener {
                 !isClosing && leader.equals(Optional.of(self)) && reached.term() == term ? reached.firstIndex() : 0;
         if (fencingToken > 0 && fencingToken != token) {
             fencingToken = 0;
+            stopping = Thread.currentThread();
             tellAll(leadershipListeners, LeadershipListener::stopped);
+            stopping = null;
             failedStarts.accept(Optional.empty());
         }
         if (fencingToken != token && !hasEnded) {

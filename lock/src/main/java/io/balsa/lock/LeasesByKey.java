@@ -40,6 +40,9 @@ final class LeasesByKey {
     /** More keys than one thread locks at once. */
     private static final int MAX_KEYS = 1_000;
 
+    /** A thread compacts its history whenever it has used this many new keys. */
+    private static final int COMPACTION_INTERVAL = 16;
+
     private final Clock clock;
 
     /** The leases of each key, the newest last. An exclusive lock has at most one. */
@@ -50,8 +53,8 @@ final class LeasesByKey {
     /** The releases without an answer. Compared by identity. */
     private final Set<CompletableFuture<Boolean>> underWay = ConcurrentHashMap.newKeySet();
 
-    /** What each thread did last with each key. Only that thread uses its map. The keys that it used latest are last. */
-    private final Map<Thread, Map<String, Past>> pasts = Collections.synchronizedMap(new WeakHashMap<>());
+    /** What each thread did last with each key. Only that thread uses its history. */
+    private final Map<Thread, ThreadHistory> histories = Collections.synchronizedMap(new WeakHashMap<>());
 
     private volatile boolean warned;
 
@@ -64,10 +67,12 @@ final class LeasesByKey {
     static final class Origin {
         private final WeakReference<Thread> thread = new WeakReference<>(Thread.currentThread());
         private final boolean isBlocking;
-        /** Null if the lock was not granted. */
+        /** Null if the lock was not granted, or is released. */
         private volatile BackendLease lease;
         /** When the lease was released, perhaps after its loss; null before that. */
         private volatile Long releasedNanos;
+        /** The TTL that the lease had then. */
+        private volatile long ttlNanos;
 
         private Origin(boolean isBlocking) {
             this.isBlocking = isBlocking;
@@ -75,8 +80,9 @@ final class LeasesByKey {
 
         /** Releases the lease, if there is one, since its caller will not get it. */
         void release() {
-            if (lease != null) {
-                lease.beginRelease();
+            BackendLease granted = lease;
+            if (granted != null) {
+                granted.beginRelease();
             }
         }
 
@@ -102,6 +108,15 @@ final class LeasesByKey {
         private boolean hasWaited;
         /** The origin of the lease that it released last by the key. */
         private Origin released;
+    }
+
+    private static final class ThreadHistory {
+        /** The keys that it used latest are last. */
+        private final Map<String, Past> pasts = new LinkedHashMap<>(16, 0.75f, true);
+        /** Stands in for {@link Past#own} after a compaction. */
+        private final ReleasedKeys released = new ReleasedKeys(MAX_KEYS);
+
+        private int newKeys;
     }
 
     /** Notes that the calling thread requests a lock, by a blocking call or through a future. */
@@ -131,14 +146,40 @@ final class LeasesByKey {
         past.hasWaited = hasWaited;
     }
 
+    private ThreadHistory history() {
+        return histories.computeIfAbsent(Thread.currentThread(), none -> new ThreadHistory());
+    }
+
     private Past past(String key) {
-        Map<String, Past> ofCaller =
-                pasts.computeIfAbsent(Thread.currentThread(), none -> new LinkedHashMap<>(16, 0.75f, true));
-        Past past = ofCaller.computeIfAbsent(key, none -> new Past());
-        if (ofCaller.size() > MAX_KEYS) {
-            ofCaller.remove(ofCaller.keySet().iterator().next());
+        ThreadHistory history = history();
+        Map<String, Past> pasts = history.pasts;
+        if (!pasts.containsKey(key) && ++history.newKeys % COMPACTION_INTERVAL == 0) {
+            pasts.entrySet().removeIf(entry -> compact(entry.getKey(), entry.getValue(), history.released));
+        }
+        Past past = pasts.computeIfAbsent(key, none -> new Past());
+        if (pasts.size() > MAX_KEYS) {
+            pasts.remove(pasts.keySet().iterator().next());
         }
         return past;
+    }
+
+    /** Reduces a past to the time for which its thread means no other lease. Returns false if the rules still need more of it. */
+    private boolean compact(String key, Past past, ReleasedKeys released) {
+        Origin own = past.own;
+        boolean wasHandedOver = past.released != null && (past.released != own || !past.hasWaited);
+        if ((own != null && own.isUnreleased()) || (wasHandedOver && isRecent(past.released))) {
+            return false;
+        }
+        if (own != null) {
+            released.remove(key);
+            Long releasedNanos = own.releasedNanos;
+            if (own.isBlocking) {
+                released.add(key, clock.nanoTime(), Long.MAX_VALUE);
+            } else if (past.hasWaited && releasedNanos != null) {
+                released.add(key, releasedNanos, own.ttlNanos);
+            }
+        }
+        return true;
     }
 
     /**
@@ -181,7 +222,12 @@ final class LeasesByKey {
     void releasing(BackendLease lease, CompletableFuture<Boolean> release) {
         underWay.add(release);
         release.whenComplete((released, failure) -> underWay.remove(release));
-        lease.origin().releasedNanos = clock.nanoTime();
+        Origin origin = lease.origin();
+        origin.ttlNanos = Durations.toNanos(lease.ttl());
+        origin.releasedNanos = clock.nanoTime();
+        if (origin.lease == lease) {
+            origin.lease = null;
+        }
         remove(lease);
         lost.removeIf(lease.key(), other -> other == lease);
     }
@@ -233,10 +279,11 @@ final class LeasesByKey {
         Origin own = past.own;
         Optional<BackendLease> mine = newest(key, origin -> origin == own || origin.isOf(Thread.currentThread()));
         if (mine.isPresent() || own == null) {
-            return mine.or(() -> ofOthers(key, past));
+            return mine.or(
+                    () -> history().released.contains(key, clock.nanoTime()) ? Optional.empty() : ofOthers(key, past));
         }
         if (own.isUnreleased()) {
-            return Optional.of(own.lease);
+            return Optional.ofNullable(own.lease);
         }
         return own.isBlocking || (past.hasWaited && isRecent(own)) ? Optional.empty() : ofOthers(key, past);
     }
@@ -256,7 +303,7 @@ final class LeasesByKey {
     /** Whether a lease was released within its last TTL. */
     private boolean isRecent(Origin origin) {
         Long releasedNanos = origin.releasedNanos;
-        return releasedNanos != null && clock.nanosSince(releasedNanos) < Durations.toNanos(origin.lease.ttl());
+        return releasedNanos != null && clock.nanosSince(releasedNanos) < origin.ttlNanos;
     }
 
     private Optional<BackendLease> newest(String key, Predicate<Origin> wanted) {

@@ -7,17 +7,24 @@ import io.balsa.lock.backend.Holding;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.statemachine.session.LockRequest;
 import io.balsa.testrules.TestTimeouts;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leases that a release or a renewal by key affects, with a manual clock. */
 @SuppressWarnings("deprecation") // What is deprecated goes on working.
@@ -70,7 +77,7 @@ class LeasesByKeyTest {
             second after a future   | A asks, C releases, B waits, C can't renew, C can't release, B releases
             """)
     void aCallByKeyMeansTheLeaseOfItsCaller(String name, String steps) throws Exception {
-        play(locks(new NativeBackend(session)), steps);
+        play(new NativeBackend(session), steps);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -82,10 +89,16 @@ class LeasesByKeyTest {
             from futures | A asks, B asks, C releases, C releases, C can't release
             """)
     void ofSeveralPermitsAThreadReleasesItsOwn(String name, String steps) throws Exception {
-        play(locks(new NativeBackend(session, false, LockRequest::shared)), steps);
+        play(new NativeBackend(session, false, LockRequest::shared), steps);
     }
 
-    private void play(LeasingLock locks, String steps) throws Exception {
+    /** The second time, each thread compacts its history after each step. */
+    private void play(NativeBackend backend, String steps) throws Exception {
+        play(locks(backend), steps, 0);
+        play(locks(backend), steps, 40);
+    }
+
+    private void play(LeasingLock locks, String steps, int otherKeys) throws Exception {
         session.grantsRenewals();
         for (String step : steps.split(", ", -1)) {
             String thread = step.substring(0, step.indexOf(' '));
@@ -97,7 +110,12 @@ class LeasesByKeyTest {
                 continue;
             }
             threads.computeIfAbsent(thread, none -> Executors.newSingleThreadExecutor())
-                    .submit(() -> play(locks, step, step.substring(thread.length() + 1)))
+                    .submit(() -> {
+                        play(locks, step, step.substring(thread.length() + 1));
+                        for (int i = 0; i < otherKeys; i++) {
+                            locks.acquire(step + i, TTL).close();
+                        }
+                    })
                     .get(TestTimeouts.DEFAULT_SECONDS, TimeUnit.SECONDS);
         }
     }
@@ -111,6 +129,7 @@ class LeasesByKeyTest {
             case "fails" -> {
                 session.failsAcquisitions(new NotAppliedException("no leader"));
                 assertThatThrownBy(() -> locks.acquire(KEY, TTL)).isInstanceOf(NotAppliedException.class);
+                session.failsAcquisitions(null);
             }
             case "renews", "can't renew" ->
                 assertThat(locks.renew(KEY, TTL)).as(step).isEqualTo(action.equals("renews"));
@@ -143,5 +162,33 @@ class LeasesByKeyTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("half of a surrogate pair");
         assertThatThrownBy(() -> locks.isLocked("\ud800")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aThreadRetainsNeitherReleasedLeasesNorTheirOldKeys(boolean isBlocking) throws Exception {
+        LeasingLock locks = locks(new NativeBackend(session));
+        List<WeakReference<Object>> garbage = new ArrayList<>();
+        IntStream.range(0, 1_500).forEach(order -> {
+            String key = "order-" + order;
+            try (LockLease lease = isBlocking
+                    ? locks.acquire(key, TTL)
+                    : locks.acquireAsync(key, TTL).join()) {
+                garbage.add(new WeakReference<>(order < 1_480 ? key : lease));
+            }
+        });
+        FutureTask<LockLease> next = new FutureTask<>(() -> locks.acquire("order-501", TTL));
+        new Thread(next).start();
+        try (LockLease ofOther = next.get()) {
+            assertThat(locks.release(ofOther.key())).isFalse();
+        }
+        // The manual timer may still refer to cancelled tasks.
+        time.advanceMillis(TTL.toMillis());
+        session.released.clear();
+        Awaitility.await().until(() -> {
+            System.gc();
+            return garbage.stream().allMatch(reference -> reference.refersTo(null));
+        });
+        locks.close();
     }
 }

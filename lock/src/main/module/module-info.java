@@ -17,6 +17,8 @@ module io.balsa.lock {
     exports io.balsa.lock.backend;
     exports io.balsa.lock.consul;
     exports io.balsa.lock.fencing;
+    exports io.balsa.lock.observers to
+            io.balsa.spring;
     exports io.balsa.lock.redis;
     exports io.balsa.lock.zookeeper;
 }

@@ -31,13 +31,22 @@ public interface DistributedLock extends AutoCloseable {
      * <p>The lock has a TTL of 10 s, and is renewed whatever the {@link LockOptions} say. If it is lost, the thread is interrupted. A release
      * that fails is retried in the background, and does not fail the call. The lock is not reentrant.
      *
+     * <p>Like any interrupt, that one closes a {@link java.nio.channels.FileChannel} that the work uses, also for other threads. Afterwards the
+     * interrupt status is what it was before the loss. An interrupt of the application between the loss and the end of the work can't be
+     * distinguished from Balsa's, and is cleared with it. So is one that an uninterruptible wait, such as {@code join()}, hides at the time of the loss.
+     *
+     * <p>If a lock is lost before the work has begun, the call releases the others, and acquires all again within the same wait.
+     *
+     * <p>Begin and commit a database transaction inside the work. One that encloses this call commits after the release, and can lose updates.
+     *
      * <p>If this object is closed meanwhile, the work is notified as if the lock were lost, and has one second to stop.
      *
      * @param wait the longest time to wait; zero does not wait
      * @return the result of the work
      * @throws E if the work throws it
      * @throws LockNotAcquiredException if the lock was not free in time; the work has not run
-     * @throws LockLostException if the lock was lost before the work finished, even if the work ignored the interrupt
+     * @throws LockLostException if the lock was lost before the work finished, even if the work ignored the interrupt. Check
+     *     its {@linkplain LockLostException#outcome outcome} before a retry
      */
     default <T, E extends Exception> T withLock(String key, Duration wait, LockedWork<T, E> work) throws E {
         return withLock(List.of(key), LockTimes.waitAtMost(wait), work);
@@ -59,7 +68,7 @@ public interface DistributedLock extends AutoCloseable {
      * future that it returns is complete. It learns of a loss from {@link HeldLocks}.
      *
      * @return completes after the release, or fails as soon as the lock is lost. Cancelling it or timing it out stops the wait; work that has
-     *     started keeps its lock
+     *     started keeps its lock. After a loss, {@link LockLostException#whenFinished} has the outcome of the work
      */
     default <T> CompletableFuture<T> withLockAsync(
             String key, Duration wait, LockedWork<? extends CompletionStage<T>, Exception> work) {
@@ -99,16 +108,19 @@ public interface DistributedLock extends AutoCloseable {
 
     /**
      * Like {@link #tryAcquire(String, Duration, Duration)}. Cancel the future to stop waiting. A lock that was granted meanwhile
-     * is released. So is one that is granted after all dependent stages and calls of {@code get} have timed out or were cancelled.
+     * is released.
      *
-     * <p>If the caller returns to such a future within a minute, the lock is requested again; later the future fails. For a caller
-     * that polls with {@code get}, a grant is kept for at least a second. A timeout of {@code thenCompose(work).get(…)} cancels
-     * nothing: {@code work} still receives the lease.
+     * <p>As in any {@link CompletableFuture}, a timeout or cancellation of a stage skips only that stage's function, and a timeout of
+     * {@code get} skips none. A late grant is released only if every function that would receive it is skipped, as in
+     * {@code thenCompose(work).orTimeout(…)}, or if there is none and {@code get} has timed out. If the caller returns within a minute,
+     * with {@code get}, {@code join}, {@code getNow}, {@code isDone} or a new stage, the lock is requested again; later the future
+     * fails. For a caller that polls, a grant is kept for at least a second.
      *
-     * <p>Balsa can't see a timeout on a future that it did not create, as in {@code allOf(future)} or
-     * {@code other.thenCompose(x -> future)}. A function that has received the lease must also release it itself, since a timeout
-     * skips a later {@code whenComplete}. Kotlin's {@code await()} can drop a lease that arrives together with a cancellation.
-     * {@code withLockAsync} has none of these problems.
+     * <p>The first function that receives the lease must see to its release: in
+     * {@code thenApply(Optional::get).thenCompose(work).orTimeout(…)}, only {@code work} is skipped, and the lock stays held. It also
+     * stays held after a timeout on another future's stage, as in {@code allOf(future)} or {@code other.thenCombine(future, work)}.
+     * Kotlin's {@code await()} can drop a lease that arrives together with a cancellation. {@code withLockAsync} has none of these
+     * problems.
      */
     CompletableFuture<Optional<LockLease>> tryAcquireAsync(String key, Duration ttl, Duration wait);
 

@@ -51,9 +51,6 @@ public sealed interface HeldRun<T> {
         if (this instanceof Failed<T> failed) {
             throw new CompletionException(failed.failure());
         }
-        Lost<T> lost = (Lost<T>) this;
-        LockLostException exception = new LockLostException(lost.key());
-        lost.failure().ifPresent(exception::addSuppressed);
-        throw exception;
+        throw LockLostException.of((Lost<T>) this);
     }
 }

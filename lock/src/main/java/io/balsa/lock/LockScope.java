@@ -3,6 +3,7 @@ package io.balsa.lock;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DaemonThreads;
@@ -35,7 +36,8 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     private final List<String> keys;
     private final LockTimes times;
-    private final long beganNanos = SystemClock.INSTANCE.nanoTime();
+    private final long beganNanos;
+    private final boolean isRetry;
     private final List<ScopedLease> leases = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -46,6 +48,12 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     private volatile String revocation;
 
     LockScope(Collection<String> keys, LockTimes times) {
+        this(keys, times, SystemClock.INSTANCE.nanoTime(), false);
+    }
+
+    private LockScope(Collection<String> keys, LockTimes times, long beganNanos, boolean isRetry) {
+        this.beganNanos = beganNanos;
+        this.isRetry = isRetry;
         this.keys = keys.stream()
                 .map(key -> Objects.requireNonNull(key, "key"))
                 .distinct()
@@ -58,16 +66,23 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     }
 
     /**
-     * Waits for all keys. If that fails, it holds none of them.
+     * Waits for all keys, and starts over if one is lost meanwhile. If that fails, it holds none of them.
      *
      * @throws LockNotAcquiredException if a key was not free in time
      * @throws IllegalArgumentException if there is no key
      */
     public static LockScope acquire(DistributedLock locks, Collection<String> keys, LockTimes times) {
-        LockScope scope = new LockScope(keys, times);
+        return new LockScope(keys, times).acquire(locks);
+    }
+
+    /** Returns this scope, or the one that has replaced it after a loss. */
+    LockScope acquire(DistributedLock locks) {
+        LockScope scope = this;
         try {
-            for (String key : scope.keys) {
-                scope.add(locks.acquire(key, times.ttl(), scope.waitLeft()));
+            while (!scope.acquireAll(locks)) {
+                LockScope lost = scope;
+                scope = lost.nextAttempt();
+                lost.close();
             }
             return scope;
         } catch (RuntimeException | Error failure) {
@@ -76,13 +91,67 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         }
     }
 
+    /** Returns false if a key was lost meanwhile. */
+    private boolean acquireAll(DistributedLock locks) {
+        try {
+            for (String key : keys) {
+                add(locks.acquire(key, times.ttl(), waitLeft()));
+                if (hasLostKey()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (RequestException failure) {
+            if (!retriesAfter(failure)) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
+    /** A session that expires loses the keys that it holds, and also fails its wait for the next one. */
+    boolean retriesAfter(Throwable failure) {
+        return failure instanceof RequestException
+                && hasLostKey()
+                && !waitLeft().isZero();
+    }
+
+    /** A revocation does not count, since it would hit the next attempt too. */
+    private boolean hasLostKey() {
+        return !isValid() && !isRevoked();
+    }
+
+    boolean isRevoked() {
+        return revocation != null;
+    }
+
+    boolean holdsAll() {
+        return leases.size() == keys.size() && isValid();
+    }
+
     /**
-     * Acquires the missing keys. The caller closes the scope once the result is complete, also after a failure.
+     * An empty scope with the rest of the wait, after a loss before the work has begun. Close this one before that one acquires: waiting
+     * for the lost key while holding a later one could deadlock.
+     *
+     * @throws LockNotAcquiredException if the wait is over
+     */
+    LockScope nextAttempt() {
+        if (waitLeft().isZero()) {
+            throw new LockNotAcquiredException(
+                    lostKey(),
+                    times.maxWait(),
+                    "it was granted, but lost before the work began; raise the TTL if that recurs");
+        }
+        return new LockScope(keys, times, beganNanos, true);
+    }
+
+    /**
+     * Acquires the missing keys, until one is lost. The caller closes the scope once the result is complete, also after a failure.
      *
      * @param caller its completion cancels the wait
      */
     CompletableFuture<Void> acquireAsync(DistributedLock locks, CompletableFuture<?> caller) {
-        if (leases.size() == keys.size() || caller.isDone()) {
+        if (leases.size() == keys.size() || hasLostKey() || caller.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
         String key = keys.get(leases.size());
@@ -95,7 +164,7 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     }
 
     private Duration waitLeft() {
-        return leases.isEmpty()
+        return leases.isEmpty() && !isRetry
                 ? times.maxWait()
                 : LockFutures.left(times.maxWait(), SystemClock.INSTANCE.nanoTime() - beganNanos);
     }
@@ -225,17 +294,21 @@ public final class LockScope implements HeldLocks, AutoCloseable {
         };
     }
 
-    /** @param failure of the work, most likely a consequence of the loss */
-    LockLostException lost(Optional<Throwable> failure) {
-        String key = leases.stream()
+    /** @param failure of the work, or null */
+    LockLostException lost(boolean started, Object value, Throwable failure) {
+        return LockLostException.of(lostKey(), revocation, started, value, failure);
+    }
+
+    LockLostException lostDuring(CompletableFuture<?> work) {
+        return LockLostException.whileRunning(lostKey(), revocation, work);
+    }
+
+    private String lostKey() {
+        return leases.stream()
                 .filter(lease -> !lease.isValid())
                 .map(LockLease::key)
                 .findFirst()
                 .orElse(keys.get(0));
-        LockLostException lost =
-                revocation == null ? new LockLostException(key) : new LockLostException(key, revocation);
-        failure.ifPresent(lost::addSuppressed);
-        return lost;
     }
 
     /** Like {@link #close}. The future always completes normally. */

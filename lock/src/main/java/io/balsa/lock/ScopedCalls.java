@@ -1,13 +1,14 @@
 package io.balsa.lock;
 
+import io.balsa.lock.observers.WithLockObservers;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.client.Futures;
+import io.balsa.raft.client.WorkInterrupter;
 import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.Registration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,27 +22,44 @@ final class ScopedCalls {
 
     private ScopedCalls() {}
 
-    // The work throws only E and unchecked exceptions.
-    @SuppressWarnings("unchecked")
     static <T, E extends Exception> T call(
             DistributedLock locks, Collection<String> keys, LockTimes times, LockedWork<T, E> work) throws E {
         Objects.requireNonNull(work, "work");
-        try (LockScope scope = LockScope.acquire(locks, keys, times)) {
-            HeldRun<T> run = WhileHeld.runWhileHeld(scope.asOneLease(), () -> work.run(scope));
-            if (run instanceof HeldRun.Lost<T> lost) {
-                throw scope.lost(lost.failure());
+        LockScope attempt = new LockScope(keys, times);
+        WithLockObservers.notifyOf(keys);
+        while (true) {
+            try (LockScope scope = attempt.acquire(locks)) {
+                HeldRun<T> run = WhileHeld.runWhileHeld(scope.asOneLease(), () -> work.run(scope));
+                if (hasStarted(run) || scope.isRevoked()) {
+                    return ScopedCalls.<T, E>resultOf(run, scope, keys);
+                }
+                attempt = scope.nextAttempt();
             }
-            if (run instanceof HeldRun.Failed<T> failed) {
-                throw (E) failed.failure();
-            }
-            T value = run.orElseThrow();
-            if (value instanceof CompletionStage && !HAS_WARNED.getAndSet(true)) {
-                LOG.warn(
-                        "withLock releases {} without waiting for the future that its work returned; withLockAsync would wait",
-                        keys);
-            }
-            return value;
         }
+    }
+
+    private static boolean hasStarted(HeldRun<?> run) {
+        return !(run instanceof HeldRun.Lost<?> lost) || lost.started();
+    }
+
+    // The work throws only E and unchecked exceptions.
+    @SuppressWarnings("unchecked")
+    private static <T, E extends Exception> T resultOf(HeldRun<T> run, LockScope scope, Collection<String> keys)
+            throws E {
+        if (run instanceof HeldRun.Lost<T> lost) {
+            throw scope.lost(
+                    lost.started(), lost.value().orElse(null), lost.failure().orElse(null));
+        }
+        if (run instanceof HeldRun.Failed<T> failed) {
+            throw (E) failed.failure();
+        }
+        T value = run.orElseThrow();
+        if (value instanceof CompletionStage && !HAS_WARNED.getAndSet(true)) {
+            LOG.warn(
+                    "withLock releases {} without waiting for the future that its work returned; withLockAsync would wait",
+                    keys);
+        }
+        return value;
     }
 
     static <T> CompletableFuture<T> callAsync(
@@ -49,54 +67,72 @@ final class ScopedCalls {
             Collection<String> keys,
             LockTimes times,
             LockedWork<? extends CompletionStage<T>, ?> work) {
-        Objects.requireNonNull(work, "work");
-        LockScope scope = new LockScope(keys, times);
-        CompletableFuture<T> result = new CompletableFuture<>();
-        scope.acquireAsync(locks, result)
-                .whenCompleteAsync(
-                        (acquired, failure) -> {
-                            if (failure != null || result.isDone()) {
-                                finish(scope, result, null, failure);
-                                return;
-                            }
-                            // The work's future is not cancelled: that would stop no code, and hide when the other keys
-                            // can be released.
-                            Registration loss =
-                                    scope.onLost(() -> result.completeExceptionally(scope.lost(Optional.empty())));
-                            start(scope, work).whenComplete((value, ofWork) -> {
-                                loss.close();
-                                Throwable cause = Futures.unwrap(ofWork);
-                                finish(
-                                        scope,
-                                        result,
-                                        value,
-                                        scope.isValid() ? cause : scope.lost(Optional.ofNullable(cause)));
-                            });
-                        },
-                        ApplicationThreads.shared());
-        return result;
+        AsyncCall<T> call = new AsyncCall<>(locks, Objects.requireNonNull(work, "work"), new CompletableFuture<>());
+        call.attempt(new LockScope(keys, times));
+        return call.result();
     }
 
-    private static <T> CompletionStage<T> start(LockScope scope, LockedWork<? extends CompletionStage<T>, ?> work) {
-        List<Registration> borrowed =
-                scope.leases().stream().map(SelfWaits::borrow).toList();
-        try {
-            HeldRun<CompletionStage<T>> run = WhileHeld.runWhileHeld(
-                    scope.asOneLease(),
-                    () -> Objects.requireNonNull(work.run(scope), "the work of withLockAsync must return a future"));
-            return run instanceof HeldRun.Lost<CompletionStage<T>> lost
-                            && lost.value().isPresent()
-                    ? lost.value().get()
-                    : run.orElseThrow();
-        } catch (Throwable failure) {
-            return CompletableFuture.failedFuture(failure);
-        } finally {
-            borrowed.forEach(Registration::close);
+    private record AsyncCall<T>(
+            DistributedLock locks, LockedWork<? extends CompletionStage<T>, ?> work, CompletableFuture<T> result) {
+
+        void attempt(LockScope scope) {
+            scope.acquireAsync(locks, result)
+                    .whenCompleteAsync(
+                            (acquired, failure) -> proceed(scope, Futures.unwrap(failure)),
+                            ApplicationThreads.shared());
         }
-    }
 
-    /** The caller continues after the release, so that it finds the locks free, as after a blocking call. */
-    private static <T> void finish(LockScope scope, CompletableFuture<T> result, T value, Throwable failure) {
-        scope.closeAsync().thenRun(() -> Futures.complete(result, value, failure));
+        private void proceed(LockScope scope, Throwable failure) {
+            if (result.isDone() || (failure != null && !scope.retriesAfter(failure))) {
+                abort(scope, failure);
+            } else if (failure == null && scope.holdsAll()) {
+                run(scope);
+            } else if (scope.isRevoked()) {
+                abort(scope, scope.lost(false, null, null));
+            } else {
+                try {
+                    LockScope next = scope.nextAttempt();
+                    scope.closeAsync().thenRun(() -> attempt(next));
+                } catch (LockNotAcquiredException timeout) {
+                    abort(scope, timeout);
+                }
+            }
+        }
+
+        private void run(LockScope scope) {
+            CompletableFuture<T> finished = new CompletableFuture<>();
+            // The work's future is not cancelled: that would stop no code, and hide when the other keys
+            // can be released.
+            Registration loss = scope.onLost(() -> result.completeExceptionally(scope.lostDuring(finished)));
+            start(scope).whenComplete((value, failure) -> {
+                loss.close();
+                Throwable cause = Futures.unwrap(failure);
+                Throwable outcome = scope.isValid() ? cause : scope.lost(true, value, cause);
+                scope.closeAsync().thenRun(() -> {
+                    // In this order: a continuation of the result may wait for the final outcome.
+                    Futures.complete(finished, value, cause);
+                    Futures.complete(result, value, outcome);
+                });
+            });
+        }
+
+        private CompletionStage<T> start(LockScope scope) {
+            List<Registration> borrowed =
+                    scope.leases().stream().map(SelfWaits::borrow).toList();
+            try (WorkInterrupter interrupter = WorkInterrupter.begin();
+                    Registration loss = scope.onLost(interrupter::interrupt)) {
+                Objects.requireNonNull(loss);
+                return Objects.requireNonNull(work.run(scope), "the work of withLockAsync must return a future");
+            } catch (Throwable failure) {
+                return CompletableFuture.failedFuture(failure);
+            } finally {
+                borrowed.forEach(Registration::close);
+            }
+        }
+
+        /** The caller continues after the release, so that it finds the locks free, as after a blocking call. */
+        private void abort(LockScope scope, Throwable failure) {
+            scope.closeAsync().thenRun(() -> Futures.complete(result, null, failure));
+        }
     }
 }

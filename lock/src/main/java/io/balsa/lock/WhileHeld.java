@@ -6,6 +6,7 @@ import io.balsa.statemachine.session.Registration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ public final class WhileHeld {
      * Runs an action on the calling thread, which is interrupted when the lock is lost. An action that ignores interrupts runs to
      * its end, but its result still says that the lock was lost.
      *
-     * @return how the action ended. An interrupt because of the loss is cleared
+     * @return how the action ended. An interrupt because of the loss is cleared; one that was pending before is kept
      */
     public static <T> HeldRun<T> runWhileHeld(LockLease lease, Callable<T> action) {
         if (!lease.isValid()) {
@@ -38,7 +39,11 @@ public final class WhileHeld {
         } finally {
             interrupter.close();
         }
-        return result(lease, interrupter.hasInterrupted(), value, failure);
+        HeldRun<T> run = result(lease, interrupter.hasInterrupted(), value, failure);
+        if (!run.isHeldToTheEnd()) {
+            interrupter.keepInterruptOf(failure);
+        }
+        return run;
     }
 
     private static <T> HeldRun<T> result(LockLease lease, boolean interrupted, T value, Throwable failure) {
@@ -67,7 +72,8 @@ public final class WhileHeld {
         CompletableFuture<T> future = Futures.begin(action);
         Registration registration = lease.onLost(() -> {
             future.cancel(true);
-            ended.complete(new HeldRun.Lost<>(lease.key(), true, Optional.empty(), Optional.empty()));
+            ended.complete(
+                    new HeldRun.Lost<>(lease.key(), true, Optional.empty(), Optional.of(new CancellationException())));
         });
         future.whenComplete((value, failure) -> {
             registration.close();

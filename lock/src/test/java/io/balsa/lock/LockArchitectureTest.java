@@ -38,8 +38,8 @@ class LockArchitectureTest {
 
     /** Keeps the backends independent of each other and of the server's parts. */
     @ArchTest
-    static final ArchRule LOCKS_KNOW_SESSIONS_AND_NOT_WHAT_IS_BELOW =
-            onlyKnow("io.balsa.lock", "io.balsa.lock.partition", "io.balsa.statemachine.transaction");
+    static final ArchRule LOCKS_KNOW_SESSIONS_AND_NOT_WHAT_IS_BELOW = onlyKnow(
+            "io.balsa.lock", "io.balsa.lock.observers", "io.balsa.lock.partition", "io.balsa.statemachine.transaction");
 
     @ArchTest
     static final ArchRule PARTITIONS_KNOW_KEYS_AND_TRANSACTIONS =

@@ -116,4 +116,17 @@ class WhileHeldTest {
                 }))
                 .isCompletedWithValue(new HeldRun.Failed<>(failure));
     }
+
+    @Test
+    void keepsAnEarlierInterruptThatIsHiddenDuringTheLoss() {
+        Thread.currentThread().interrupt();
+        WhileHeld.runWhileHeld(lease, () -> {
+            // As an uninterruptible wait does.
+            assertThat(Thread.interrupted()).isTrue();
+            time.advanceMillis(10_000);
+            Thread.currentThread().interrupt();
+            return null;
+        });
+        assertThat(Thread.interrupted()).isTrue();
+    }
 }

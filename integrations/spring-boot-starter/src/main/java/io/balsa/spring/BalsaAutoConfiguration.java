@@ -82,4 +82,10 @@ public class BalsaAutoConfiguration {
     DistributedLock balsaLocks(Session session) {
         return NativeLock.on(session, LockOptions.renewing());
     }
+
+    @Bean
+    @Lazy(false)
+    EarlyReleaseWarning balsaEarlyReleaseWarning() {
+        return new EarlyReleaseWarning();
+    }
 }

@@ -22,7 +22,8 @@ import java.lang.annotation.Target;
  *   <li>Give JPA entities a {@code @Version}. Without one, a Hibernate entity that another writer has provably changed since it was read is
  *       refreshed, or its write fails with an optimistic locking exception.
  *   <li>When the lock is lost, the thread is interrupted, and the caller gets a {@link io.balsa.lock.LockLostException}, also if the
- *       method ended in spite of that. {@link CurrentLock#lease} has the fencing token, by which a resource refuses a late write.
+ *       method ended in spite of that. It has the outcome and the result of the method; for a publisher, that is its last value.
+ *       {@link CurrentLock#lease} has the fencing token, by which a resource refuses a late write.
  *   <li>A method that returns a {@link java.util.concurrent.CompletableFuture} does not block its caller. It runs on a thread of Balsa once the
  *       lock is acquired, with the caller's security context and MDC and the application's
  *       {@link org.springframework.core.task.TaskDecorator}s, and keeps the lock until its future completes.

@@ -78,7 +78,7 @@ final class FutureCalls {
                     if (work instanceof CompletableFuture<?> future) {
                         future.cancel(true);
                     }
-                    result.completeExceptionally(permit.held().lost(null));
+                    result.completeExceptionally(permit.held().lost());
                 })
                 .start());
         work.whenComplete((value, failure) -> {
@@ -89,7 +89,7 @@ final class FutureCalls {
 
     /** The caller continues after the release, so that it finds the lock free, as after a blocking call. */
     private static void finish(Permit permit, CompletableFuture<Object> result, Object value, Throwable failure) {
-        Throwable outcome = permit.outcome(failure == null ? null : Futures.unwrap(failure));
+        Throwable outcome = permit.outcome(value, failure == null ? null : Futures.unwrap(failure));
         permit.release().thenRun(() -> Futures.complete(result, value, outcome));
     }
 }

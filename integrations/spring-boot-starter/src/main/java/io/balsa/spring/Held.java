@@ -1,7 +1,9 @@
 package io.balsa.spring;
 
+import io.balsa.lock.HeldRun;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
+import io.balsa.lock.LockLostException.Outcome;
 import io.balsa.statemachine.session.Registration;
 import java.util.List;
 import java.util.Optional;
@@ -41,23 +43,33 @@ interface Held {
         return () -> registrations.forEach(Registration::close);
     }
 
-    /** The exception for a loss. The failure of the work is most likely its consequence, and may be null. */
-    default LockLostException lost(Throwable failure) {
-        LockLostException lost = new LockLostException(leases().stream()
+    /** The exception for a loss at a time when the outcome of the work is not known. */
+    default LockLostException lost() {
+        return new LockLostException(lostKey());
+    }
+
+    /** The exception for a loss during work that has finished. Its value and its failure may be null. */
+    default LockLostException lostAfter(Object value, Throwable failure) {
+        // Any other outcome is that of a nested call, and would misreport this one.
+        if (failure instanceof LockLostException lost
+                && (lost.outcome() == Outcome.FAILED || lost.outcome() == Outcome.UNKNOWN)) {
+            return lost;
+        }
+        return LockLostException.of(
+                new HeldRun.Lost<>(lostKey(), true, Optional.ofNullable(value), Optional.ofNullable(failure)));
+    }
+
+    private String lostKey() {
+        return leases().stream()
                 .filter(lease -> !lease.isValid())
                 .findFirst()
                 .orElse(lease())
-                .key());
-        if (failure != null) {
-            lost.addSuppressed(failure);
-        }
-        return lost;
+                .key();
     }
 
-    default void requireValid() {
-        if (!isValid()) {
-            throw lost(null);
-        }
+    /** The exception for a loss that keeps the work from starting. */
+    default LockLostException lostBeforeStart() {
+        return LockLostException.of(new HeldRun.Lost<>(lostKey(), false, Optional.empty(), Optional.empty()));
     }
 
     /** Whether the lease has ended while work still relied on it. */

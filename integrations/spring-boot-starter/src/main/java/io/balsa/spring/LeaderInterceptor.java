@@ -57,6 +57,7 @@ final class LeaderInterceptor implements MethodInterceptor {
             if (isWithin || !term.isOver() || RejectedCommit.isCauseOf(failure)) {
                 throw failure;
             }
+            work.keepInterruptOf(failure);
             LOG.debug("{} was interrupted", method, failure);
             return Skipped.value(call.getMethod());
         } finally {

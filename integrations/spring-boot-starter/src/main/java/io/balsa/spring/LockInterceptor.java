@@ -2,7 +2,6 @@ package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.HeldLocks;
-import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.lock.LockScope;
 import io.balsa.raft.client.ApplicationThreads;
@@ -254,27 +253,31 @@ final class LockInterceptor implements MethodInterceptor {
 
     /** Interrupts the method when the lock is lost. The caller gets an exception even if the method ignores the interrupt. */
     private static Object run(MethodInvocation call, Held held, Works.Work work) throws Throwable {
+        if (!held.isValid()) {
+            throw held.lostBeforeStart();
+        }
+        Object value;
         CurrentLock.enter(held);
         try (Registration loss = held.onLost(work::interrupt)) {
             Objects.requireNonNull(loss);
-            held.requireValid();
-            Object value = call.proceed();
-            if (value instanceof CompletionStage<?> future) {
-                CompletableFuture<Object> result = new CompletableFuture<>();
-                FutureCalls.follow(future, held.permit().orElseThrow(() -> held.lost(null)), result);
-                return result;
-            }
-            held.requireValid();
-            return value;
-        } catch (LockLostException lost) {
-            throw lost;
+            value = call.proceed();
         } catch (Exception failure) {
             if (held.isValid()) {
                 throw failure;
             }
-            throw held.lost(failure);
+            work.keepInterruptOf(failure);
+            throw held.lostAfter(null, failure);
         } finally {
             CurrentLock.exit();
         }
+        if (value instanceof CompletionStage<?> future) {
+            CompletableFuture<Object> result = new CompletableFuture<>();
+            FutureCalls.follow(future, held.permit().orElseThrow(held::lost), result);
+            return result;
+        }
+        if (!held.isValid()) {
+            throw held.lostAfter(value, null);
+        }
+        return value;
     }
 }

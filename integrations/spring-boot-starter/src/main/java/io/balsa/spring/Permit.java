@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.lock.LockLostException;
 import io.balsa.lock.ThreadBoundLock;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.statemachine.session.Registration;
@@ -22,6 +21,7 @@ final class Permit {
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final CompletableFuture<RuntimeException> revoked = new CompletableFuture<>();
+    private volatile boolean wasLostBeforeStart;
 
     /**
      * @param onRelease runs once; its future completes when others can acquire the lock
@@ -61,7 +61,10 @@ final class Permit {
                 Registration scope = CurrentLock.enter(held, outer)) {
             Objects.requireNonNull(loss);
             Objects.requireNonNull(scope);
-            held.requireValid();
+            if (!held.isValid()) {
+                wasLostBeforeStart = true;
+                throw held.lostBeforeStart();
+            }
             return call.proceed();
         } finally {
             borrowed.forEach(Registration::close);
@@ -74,10 +77,10 @@ final class Permit {
      * @param failure of the work, or null
      * @return null if the work succeeded under its lock
      */
-    Throwable outcome(Throwable failure) {
+    Throwable outcome(Object value, Throwable failure) {
         // The lease of a leader that resigns is invalid at once, but the next leader waits for this work.
         boolean isDoneAsLeader = failure == null && held instanceof Term;
-        return held.isValid() || isDoneAsLeader || failure instanceof LockLostException ? failure : held.lost(failure);
+        return held.isValid() || isDoneAsLeader || wasLostBeforeStart ? failure : held.lostAfter(value, failure);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -146,15 +147,17 @@ final class ReactiveCalls {
         Scope scope = new Scope(
                 Stream.concat(Stream.of(permit.held()), outer.stream()).toList());
         Registration loss =
-                permit.held().onLost(() -> permit.revoke(permit.held().lost(null)));
+                permit.held().onLost(() -> permit.revoke(permit.held().lost()));
         AtomicBoolean isComplete = new AtomicBoolean();
+        AtomicReference<Object> last = new AtomicReference<>();
         return work.contextWrite(context -> context.put(Scope.class, scope).put(LockLease.class, lease))
+                .doOnNext(last::set)
                 .doOnComplete(() -> isComplete.set(true))
                 // By a value: an error of the other publisher would not cancel the work.
                 .takeUntilOther(Mono.fromFuture(permit.revoked(), true))
-                .onErrorResume(failure -> end(permit, failure, stopped.get()))
+                .onErrorResume(failure -> end(permit, null, failure, stopped.get()))
                 .concatWith(Mono.defer(() -> isComplete.get()
-                        ? end(permit, null, stopped.get())
+                        ? end(permit, last.get(), null, stopped.get())
                         : Mono.error(permit.revoked().join())))
                 .doFinally(signal -> loss.close());
     }
@@ -172,8 +175,8 @@ final class ReactiveCalls {
     }
 
     /** @param stopped incomplete if the function has cancelled a call of another bean that still runs. The lock is then released later */
-    private static Mono<Object> end(Permit permit, Throwable failure, CompletableFuture<Void> stopped) {
-        Throwable outcome = permit.outcome(failure);
+    private static Mono<Object> end(Permit permit, Object value, Throwable failure, CompletableFuture<Void> stopped) {
+        Throwable outcome = permit.outcome(value, failure);
         Mono<Void> released = stopped.isDone() ? Mono.fromFuture(permit.release(), true) : Mono.empty();
         return released.then(outcome == null ? Mono.empty() : Mono.error(outcome));
     }

@@ -13,9 +13,7 @@ final class RejectedCommit extends RuntimeException {
     /** Called before a commit. */
     static void throwIfLost(Held held) {
         if (held.isLost()) {
-            LockLostException lost = held.lost(null);
-            lost.initCause(new RejectedCommit());
-            throw lost;
+            throw held.lostAfter(null, new RejectedCommit());
         }
     }
 

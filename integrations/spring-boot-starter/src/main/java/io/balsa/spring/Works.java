@@ -32,6 +32,11 @@ final class Works {
             return interrupter.hasInterrupted();
         }
 
+        /** See {@link WorkInterrupter#keepInterruptOf}. */
+        void keepInterruptOf(Throwable failure) {
+            interrupter.keepInterruptOf(failure);
+        }
+
         /** Ends the work. Called on its own thread. */
         @Override
         public void close() {

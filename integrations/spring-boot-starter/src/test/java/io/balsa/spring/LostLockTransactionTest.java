@@ -3,6 +3,7 @@ package io.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockLease;
 import io.balsa.lock.LockLostException;
 import io.balsa.lock.fencing.JdbcFence;
@@ -10,6 +11,7 @@ import io.balsa.lock.fencing.StaleTokenException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +19,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -239,5 +244,46 @@ class LostLockTransactionTest {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("Account.fencedWithoutTransaction")
                 .hasMessageContaining("@Transactional");
+    }
+
+    @Test
+    void theExceptionDistinguishesACommitFromARollback() {
+        assertThatThrownBy(() -> account.withoutTransaction(() -> {
+                    account.locked(LostLockTransactionTest::addOne);
+                    CurrentLock.lease().release();
+                    return "receipt";
+                }))
+                .isInstanceOfSatisfying(LockLostException.class, lost -> assertThat(lost.result())
+                        .contains("receipt"));
+        assertRolledBack(LostLockTransactionTest::addOneWhileOvertaken);
+        // The nested call returns, but its caller fails.
+        assertRolledBack(() -> account.locked(LostLockTransactionTest::addOneWhileOvertaken));
+        assertThat(balance()).isEqualTo(121);
+    }
+
+    private static void assertRolledBack(Runnable body) {
+        assertThatThrownBy(() -> account.locked(body))
+                .isInstanceOfSatisfying(LockLostException.class, lost -> assertThat(lost.outcome())
+                        .isEqualTo(LockLostException.Outcome.FAILED));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void withLockInsideATransactionWarnsOnce(CapturedOutput output) {
+        DistributedLock locks = application.getBean(DistributedLock.class);
+        TransactionTemplate transaction =
+                new TransactionTemplate(application.getBean(PlatformTransactionManager.class));
+        locks.withLock("right", Duration.ZERO, held -> transaction.execute(status -> balance()));
+        transaction.executeWithoutResult(status -> account.locked(LostLockTransactionTest::addOne));
+        for (String key : List.of("read-only", "first", "second")) {
+            transaction.setReadOnly(key.equals("read-only"));
+            transaction.executeWithoutResult(status -> {
+                locks.withLock(key, Duration.ZERO, held -> balance());
+                assertThat(locks.isLocked(key)).isFalse();
+            });
+        }
+        assertThat(output.getAll().lines().filter(line -> line.contains("before the enclosing transaction")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("[first]"));
     }
 }

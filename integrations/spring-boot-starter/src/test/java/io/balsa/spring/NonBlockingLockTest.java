@@ -517,4 +517,19 @@ class NonBlockingLockTest extends OneNodeTest {
             return Mono.empty();
         }
     }
+
+    @Test
+    void workThatCompletesWithoutItsLockLeavesItsResultInTheException() {
+        assertLostWithResult(work.future(
+                () -> CompletableFuture.completedFuture(CurrentLock.lease().release())));
+        assertLostWithResult(work.mono(() -> ReactiveCurrentLock.lease().map(LockLease::release))
+                .toFuture());
+    }
+
+    private static void assertLostWithResult(CompletableFuture<Boolean> call) {
+        assertThat(call.handle((value, failure) ->
+                        ((LockLostException) failure).result().orElseThrow()))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(true);
+    }
 }

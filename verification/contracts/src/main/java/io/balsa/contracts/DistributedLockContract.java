@@ -329,6 +329,19 @@ public abstract class DistributedLockContract extends ContractSuite<DistributedL
         assertThat(two.acquire(name, LONG, PATIENCE).release()).isTrue();
     }
 
+    @Test
+    void withLockKeepsTheResultAndTheInterruptOfWorkThatLostItsLock() {
+        assertThatThrownBy(() -> one.withLock(List.of(name, name + "-b"), SCOPED, held -> {
+                    held.lease(name).close();
+                    Thread.currentThread().interrupt();
+                    return "receipt";
+                }))
+                .isInstanceOfSatisfying(LockLostException.class, lost -> assertThat(lost.result())
+                        .contains("receipt"));
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(two.acquire(name + "-b", LONG, PATIENCE).release()).isTrue();
+    }
+
     /** Whether the client retries a failed release by itself. If not, the suite skips the test of that. */
     protected boolean retriesReleases() {
         return false;

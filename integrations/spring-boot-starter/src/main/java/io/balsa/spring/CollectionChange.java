@@ -45,13 +45,20 @@ record CollectionChange(
             Object stored,
             Predicate<String[]> areVisible) {
         Map<List<?>, Integer> theirs = new AttributeValues(session).countElements(mapping, stored);
+        var onDemand = LazyCollections.filtersOf(loaded);
+        boolean isInserted = DetachedEntities.wasInserted(loaded.getOwner());
+        boolean isUnknown = onDemand == null && !isInserted && statements.mayLackFetchOf(mapping);
+        if (isUnknown && mapping.isInverse()) {
+            SessionStatements.recordNewSessions(session.getFactory());
+        }
         if (theirs.equals(before)) {
             return Finding.NONE;
         }
-        var filters = statements.filtersOf(mapping);
+        var filters = onDemand != null && !mapping.hasCache() ? List.of(onDemand) : statements.filtersOf(mapping);
         var current = SessionStatements.filtersOf(session);
         boolean isFiltered = filters.stream().anyMatch(this::isAffectedBy);
-        boolean isPartial = isNarrowed(theirs.keySet()) || (isFiltered && filters.size() > 1);
+        boolean isPartial =
+                isUnknown || (onDemand == null && isNarrowed(theirs.keySet())) || (isFiltered && filters.size() > 1);
         if (isFiltered && !isPartial) {
             theirs = read(ownerId, filters.get(0));
         }
@@ -64,10 +71,8 @@ record CollectionChange(
         if (!differs(before, ours, theirs, false)) {
             return Finding.NONE;
         }
-        // Without a statement, it came from a cache, or the session is not recorded.
-        boolean isRecorded =
-                statements.isComplete() && (!filters.isEmpty() || DetachedEntities.wasInserted(loaded.getOwner()));
-        return isRecorded
+        // Without a statement, it came from a cache.
+        return (!filters.isEmpty() || isInserted)
                         && (isFiltered ? filters.contains(current) : !isAffectedBy(current))
                         && areVisible.test(tables().toArray(String[]::new))
                 ? Finding.RELOAD
@@ -119,17 +124,16 @@ record CollectionChange(
 
     private boolean isNarrowed(Collection<List<?>> stored) {
         EntityPersister type = elementType();
-        return !LazyCollections.contains(loaded)
-                && statements.narrows(
-                        mapping,
-                        column -> type != null
-                                && IntStream.range(0, type.getPropertyTypes().length)
-                                        .filter(i -> type.getPropertyTypes()[i].isEntityType()
-                                                && SessionStatements.columnsOf(type.getAttributeMapping(i))
-                                                        .contains(column))
-                                        .anyMatch(i -> stored.stream()
-                                                .allMatch(each -> type.getValue(
-                                                                Hibernate.unproxy(AttributeValues.elementOf(each)), i)
+        return statements.narrows(
+                mapping,
+                column -> type != null
+                        && IntStream.range(0, type.getPropertyTypes().length)
+                                .filter(i -> type.getPropertyTypes()[i].isEntityType()
+                                        && SessionStatements.columnsOf(type.getAttributeMapping(i))
+                                                .contains(column))
+                                .anyMatch(i -> stored.stream()
+                                        .allMatch(each ->
+                                                type.getValue(Hibernate.unproxy(AttributeValues.elementOf(each)), i)
                                                         != null)));
     }
 

@@ -2,12 +2,14 @@ package io.balsa.spring;
 
 import io.balsa.raft.logging.Log;
 import jakarta.persistence.EntityManagerFactory;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -50,14 +52,14 @@ final class DetachedEntities
     /** True for an entity that the application has inserted, and false for one that it has deleted. */
     private static final WeakIdentityMap<Object, Boolean> HAS_ROW = new WeakIdentityMap<>();
 
-    private final WeakIdentityMap<Thread, Map<EntityPersister, Load>> lastLoads = new WeakIdentityMap<>();
+    private final WeakIdentityMap<Object, Map<EntityPersister, Load>> lastLoads = new WeakIdentityMap<>();
 
     private sealed interface Remembered {
         EntityPersister persister();
     }
 
     /** Stands in for the origins of many entities, most of which are never needed. The numbers of each are its row and the hash of its id. */
-    private record Load(EntityPersister persister, BulkUpdates reader, long time) implements Remembered {}
+    private record Load(EntityPersister persister, CallerClaims reader) implements Remembered {}
 
     /** What an entity knows of its committed row. It passes between threads with the entity. */
     private static final class Origin implements Remembered {
@@ -65,21 +67,21 @@ final class DetachedEntities
         /** Not the id, which may refer to entities. */
         final int idHash;
 
-        final BulkUpdates reader;
+        final CallerClaims reader;
 
         /** The lock under which it is known to be current, or null. */
         Held readUnder;
 
-        long readTime;
         RowState read;
         Write write;
         /** Its last merge, unless an earlier one has committed. The snapshots of its collections are outdated by that. */
         TransactionOutcome merge;
+        /** Its attributes at its last merge. The managed copy may have been changed further. */
+        Write merged;
 
         Origin(Load load, int idHash, RowState read, Held readUnder) {
             this.persister = load.persister;
             this.reader = load.reader;
-            this.readTime = load.time;
             this.idHash = idHash;
             this.read = read;
             this.readUnder = readUnder;
@@ -90,13 +92,13 @@ final class DetachedEntities
             return persister;
         }
 
-        OwnUpdates ownUpdates(Held lock) {
-            // An update of only some columns says nothing about the others.
-            TransactionOutcome writtenIn =
-                    write != null && EntityRefresh.updatesAllColumns(persister) ? write.outcome : null;
-            long time = writtenIn != null && writtenIn.isCommitted ? Math.max(readTime, write.row.time()) : readTime;
-            return OwnUpdates.since(
-                    time, reader, readUnder, lock, writtenIn != null && write.isFlushed ? writtenIn : null);
+        OwnUpdates ownUpdates(boolean isManaged) {
+            // An update of only some columns or tables says nothing about the others.
+            boolean isWhole = write != null
+                    && write.isFlushed
+                    && EntityRefresh.updatesAllColumns(persister)
+                    && persister.getPropertySpaces().length == 1;
+            return OwnUpdates.of(reader, readUnder, isManaged, isWhole ? write.outcome : null);
         }
 
         boolean isMerged() {
@@ -145,6 +147,7 @@ final class DetachedEntities
             if (copy != null && original != null && original != copy) {
                 original.merge = original.isMerged() ? original.merge : TransactionOutcome.current();
                 original.onCommit(copy.pending());
+                original.merged = new Write(RowState.of(original.persister, Hibernate.unproxy(event.getOriginal())));
             }
         }
 
@@ -176,28 +179,29 @@ final class DetachedEntities
         return !persister.isVersioned() && persister.isMutable() && !(entity instanceof Map);
     }
 
-    /**
-     * Notes the row with which a lock has refreshed an entity.
-     *
-     * @param isWhole false if the entity still lacks a change of the caller's own statements
-     */
-    static void refreshed(Object entity, Object[] attributes, boolean isWhole) {
+    /** Notes the row with which a lock has refreshed an entity. */
+    static void refreshed(Object entity, Object[] attributes) {
         Origin origin = originOf(entity);
         if (origin != null) {
             origin.read = new RowState(origin.persister, attributes);
             origin.write = null;
-            if (isWhole) {
-                origin.readTime = origin.read.time();
-            }
+            origin.merged = null;
         }
     }
 
-    /** For a managed entity. If its read was not noted, all since its session began. */
-    static OwnUpdates ownUpdates(Object entity, SessionStatements session, Held lock) {
+    /** An entity's attributes without its unsaved edits, or null if they are unknown. */
+    static RowState unedited(Object entity) {
         Origin origin = originOf(entity);
-        return origin == null
-                ? OwnUpdates.since(session.start(), BulkUpdates.ofThread(), null, lock, null)
-                : origin.ownUpdates(lock);
+        if (origin == null) {
+            return null;
+        }
+        return origin.merged != null && origin.merged.outcome.isCommitted ? origin.merged.row : origin.committed();
+    }
+
+    /** For a managed entity. */
+    static OwnUpdates ownUpdates(Object entity) {
+        Origin origin = originOf(entity);
+        return origin == null ? OwnUpdates.of(CallerClaims.current(), null, true, null) : origin.ownUpdates(true);
     }
 
     static boolean wasInserted(Object entity) {
@@ -227,10 +231,11 @@ final class DetachedEntities
 
     private void remember(Object entity, Object id, RowState row) {
         EntityPersister persister = row.persister();
-        Map<EntityPersister, Load> loads = lastLoads.getOrCreate(Thread.currentThread(), HashMap::new);
+        Map<EntityPersister, Load> loads = lastLoads.getOrCreate(CallerClaims.identity(), HashMap::new);
         Load load = loads.get(persister);
-        if (load == null || load.time != row.time()) {
-            load = new Load(persister, BulkUpdates.ofThread(), row.time());
+        if (load == null) {
+            load = new Load(persister, CallerClaims.current());
+            load.reader.tablesRead.addAll(List.of(persister.getPropertySpaces()));
             loads.put(persister, load);
         }
         int idHash = persister.getIdentifierType().getHashCode(id, persister.getFactory());
@@ -276,6 +281,7 @@ final class DetachedEntities
             Write write = origin.pending();
             write.row = new RowState(origin.persister, event.getState());
             write.isFlushed = true;
+            write.outcome.addUpdate(TransactionOutcome.hashOfRow(origin.persister, event.getId()));
         }
     }
 
@@ -330,10 +336,18 @@ final class DetachedEntities
                 .filter(i -> read.changesAt(i, before, session).stream()
                                 .anyMatch(change -> change.isNumber() && persister.getValue(entity, i) != null)
                         || current.differsAt(i, before, session))
-                .filter(i -> !origin.ownUpdates(lock)
-                        .explain(read, before, i, id, read.differsAt(i, current, session), session))
                 .boxed()
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!conflicts.isEmpty()) {
+            for (Integer i : origin.ownUpdates(false).claimedAttributes(read, before, current, id, session)) {
+                Type type = persister.getPropertyTypes()[i];
+                if (read.differsAt(i, current, session)) {
+                    conflicts.remove(i);
+                } else if (!embedsCollection(type) && conflicts.remove(i)) {
+                    persister.setValue(entity, i, type.deepCopy(persister.getValue(managed, i), session.getFactory()));
+                }
+            }
+        }
         OptionalInt collection = staleCollection(entity, managed, session);
         if (!conflicts.isEmpty() || collection.isPresent()) {
             StaleMerge merge = new StaleMerge(session, managed, stored, id, read, before, conflicts, collection, lock);
@@ -342,6 +356,12 @@ final class DetachedEntities
             }
             TransactionSynchronizationManager.registerSynchronization(merge);
         }
+    }
+
+    private static boolean embedsCollection(Type type) {
+        return type instanceof ComponentType embeddable
+                && Arrays.stream(embeddable.getSubtypes())
+                        .anyMatch(each -> each.isCollectionType() || embedsCollection(each));
     }
 
     /**

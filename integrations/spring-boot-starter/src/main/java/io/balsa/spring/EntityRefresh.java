@@ -39,7 +39,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * A three-way merge of one managed entity with its row. Each attribute has a <i>loaded</i> value, which is Hibernate's snapshot, a
- * <i>current</i> one in the entity, and a <i>stored</i> one in the database. If another writer has changed the stored value, it replaces
+ * <i>current</i> one in the entity, and a <i>stored</i> one in the database. If the stored value has changed, it replaces
  * both. If the current one differs too, one of two updates would be lost, so the call fails. All else stays untouched.
  */
 final class EntityRefresh {
@@ -70,7 +70,10 @@ final class EntityRefresh {
     private boolean isCompared;
     private boolean isInDoubt;
     private boolean isRefreshed;
-    private boolean lacksOwnChange;
+    private boolean isHiddenByClaim;
+    private Set<Integer> claimed;
+    /** Stands in for the snapshot of a read-only entity. */
+    private RowState unedited;
 
     /** The entities of a session that have a row and a state, oldest first. Maps, such as the audit rows of Envers, are left out. */
     static Stream<Object> managed(SessionImplementor session, int skipped) {
@@ -178,10 +181,19 @@ final class EntityRefresh {
             isCompared = true;
             return;
         }
-        if (hasNewVersion && isUnreliable(persister, Rows.MAYBE_OTHERS)) {
+        if (hasNewVersion && mayBeInTwin()) {
             return;
         }
         storedState = snapshot(stored, row);
+        unedited = entry.getLoadedState() == null ? DetachedEntities.unedited(entity) : null;
+        List<Integer> readOnlyEdits = IntStream.range(0, names.length)
+                .filter(i -> unedited != null && unedited.differsAt(i, rowOf(currentState), session))
+                .boxed()
+                .toList();
+        if (readOnlyEdits.stream().anyMatch(i -> unedited.differsAt(i, rowOf(storedState), session))) {
+            // Only a merge can write it, and that is checked.
+            return;
+        }
         List<Integer> collectionsLast = IntStream.range(0, names.length)
                 .boxed()
                 .sorted(Comparator.comparing(i -> persister.getPropertyTypes()[i].isCollectionType()))
@@ -203,10 +215,11 @@ final class EntityRefresh {
             entry.setLockMode(mode);
         }
         if (isRefreshed) {
-            DetachedEntities.refreshed(entity, loadedState, !lacksOwnChange);
+            readOnlyEdits.forEach(i -> loadedState[i] = storedState[i]);
+            DetachedEntities.refreshed(entity, loadedState);
         }
         // Such callbacks expect the stored state.
-        if (isRefreshed && !isDirty) {
+        if (isRefreshed && !isDirty && readOnlyEdits.isEmpty()) {
             session.getFactory().getEventEngine().getCallbackRegistry().postLoad(entity);
         }
     }
@@ -229,35 +242,32 @@ final class EntityRefresh {
         if (type.isComponentType() && isRemovable(name, type, loaded[i], stored)) {
             return false;
         }
-        boolean isOverwritten =
-                !values.areEqual(type, loaded[i], current[i]) || (seenBy == SeenBy.METHOD && overwrites(name));
-        if (isUnreliable(persister, Rows.MAYBE_OTHERS)
-                || (stored == null
-                        && type instanceof EntityType association
-                        && isUnreliable(
-                                session.getFactory()
-                                        .getMappingMetamodel()
-                                        .getEntityDescriptor(association.getAssociatedEntityName()),
-                                Rows.SOME))
-                || isExplained(indexOf(name), isOverwritten)) {
+        boolean isEdited = !values.areEqual(type, loaded[i], current[i]);
+        boolean isOverwritten = isEdited || (seenBy == SeenBy.METHOD && overwrites(name));
+        if (mayBeReadOnlyEdit(indexOf(name))
+                || mayBeInTwin()
+                || (stored == null && type instanceof EntityType association && mayBeHidden(association))
+                || (!isOverwritten && isComputed(indexOf(name)))) {
             return false;
         }
-        if (isOverwritten) {
+        boolean isClaimed = isOverwritten && isClaimed(indexOf(name));
+        if (isOverwritten && !isClaimed) {
             // Two equal numbers may be two increments. The method may have repeated another holder's work,
             // unless it mirrors its own bulk update, which leaves an action in the queue.
             boolean isSameChange = !(stored instanceof Number)
                     && values.areEqual(type, current[i], stored)
                     && (seenBy != SeenBy.METHOD || session.getActionQueue().hasAfterTransactionActions());
             if (isSameChange
-                    || (values.areEqual(type, loaded[i], current[i]) && mayBeOwnTimestamp(name, stored))
+                    || (!isEdited && mayBeOwnTimestamp(name, stored))
                     || isWritten()
                     || Rounding.mayBeStoredAs(loaded[i], stored)
                     || isUncommitted(indexOf(name))) {
                 return false;
             }
+            SessionStatements.recordNewSessions(session.getFactory());
             throw conflict(name);
         }
-        if (seenBy == SeenBy.METHOD) {
+        if (isEdited || (seenBy == SeenBy.METHOD && !isClaimed)) {
             return false;
         }
         // An association must refer to an entity of this session.
@@ -272,33 +282,64 @@ final class EntityRefresh {
         return Arrays.asList(persister.getPropertyNames()).indexOf(attribute);
     }
 
-    /** At a flush, the application has made the settings of its transaction. */
-    private boolean isUnreliable(EntityPersister type, Rows from) {
-        boolean isUnreliable = seenBy != SeenBy.METHOD
-                && visibility.of(type.getPropertySpaces()).compareTo(from) >= 0;
-        isInDoubt |= isUnreliable;
-        return isUnreliable;
+    private RowState rowOf(Object[] state) {
+        return new RowState(persister, state, true);
     }
 
-    /** Whether a difference is the caller's own work. A value that a native query has computed can't be compared, so it may only be read. */
-    private boolean isExplained(int attribute, boolean isOverwritten) {
-        if (!isOverwritten && statements().computes(persister, attribute)) {
-            isInDoubt = true;
-            return true;
+    private boolean doubtIf(boolean condition) {
+        isInDoubt |= condition;
+        return condition;
+    }
+
+    /** Another transaction may merge a read-only entity, so a difference counts only if the row has changed. */
+    private boolean mayBeReadOnlyEdit(int attribute) {
+        if (unedited != null) {
+            return !unedited.differsAt(attribute, rowOf(storedState), session);
         }
-        boolean isExplained = ownUpdates(isOverwritten)
-                .explain(
-                        new RowState(persister, loadedState, true),
-                        new RowState(persister, storedState, true),
-                        attribute,
-                        id(),
-                        !values.areEqual(
-                                persister.getPropertyTypes()[attribute],
-                                loadedState[attribute],
-                                currentState[attribute]),
-                        session);
-        lacksOwnChange |= isExplained;
-        return isExplained;
+        return doubtIf(entry.getLoadedState() == null
+                && persister.isMutable()
+                && persister.isVersioned()
+                && seenBy != SeenBy.SECURITY);
+    }
+
+    private boolean mayBeInTwin() {
+        return mayBeInTwin(
+                persister.getPropertySpaces(), SessionStatements.columnsOf(persister.getIdentifierMapping()));
+    }
+
+    /** At a flush, the application has made the settings of its transaction. */
+    private boolean mayBeInTwin(String[] tables, List<String> key) {
+        return doubtIf(seenBy != SeenBy.METHOD
+                && Stream.of(tables).anyMatch(table -> visibility.mayBeInTwin(table, key, persister, id())));
+    }
+
+    private boolean mayBeHidden(EntityType association) {
+        var target =
+                session.getFactory().getMappingMetamodel().getEntityDescriptor(association.getAssociatedEntityName());
+        return doubtIf(seenBy != SeenBy.METHOD && visibility.of(target.getPropertySpaces()) == Rows.SOME);
+    }
+
+    /** A value that a native query has computed can't be compared, so it may only be read. */
+    private boolean isComputed(int attribute) {
+        return doubtIf(statements().computes(persister, attribute));
+    }
+
+    private boolean isClaimed(int attribute) {
+        if (claimed == null) {
+            claimed = DetachedEntities.ownUpdates(entity)
+                    .claimedAttributes(rowOf(loadedState), rowOf(storedState), rowOf(currentState), id(), session);
+        }
+        return claimed.contains(attribute);
+    }
+
+    /** The caller may still read a row that it has softly deleted, but only an edit may overwrite that. */
+    private boolean explainsHiddenRow(int attribute) {
+        boolean isOwn = (!isDirty || rowOf(loadedState).differsAt(attribute, rowOf(currentState), session))
+                && (DetachedEntities.ownUpdates(entity)
+                                .haveChanged(rowOf(loadedState), rowOf(storedState), attribute, id(), session)
+                        || isUncommitted(attribute));
+        isHiddenByClaim |= isOwn;
+        return isOwn || (!isDirty && isComputed(attribute));
     }
 
     /** A row that only the method can see was not refreshed, so it lacks the time that a trigger has set at the entity's last write. */
@@ -322,23 +363,15 @@ final class EntityRefresh {
 
     private boolean isHiddenByCaller(Object element) {
         EntityRefresh other = forOther(element);
-        if (other.ownUpdates(other.isDirty).runs().isEmpty()) {
-            return false;
-        }
         try (SessionImplementor reader = PersistenceContexts.openReader(session)) {
             return reader.find(other.persister.getMappedClass(), other.id()) == null
                     && !other.isDeleted(visibility)
-                    && other.lacksOwnChange;
+                    && other.isHiddenByClaim;
         }
     }
 
     private SessionStatements statements() {
         return SessionStatements.of(session);
-    }
-
-    private OwnUpdates ownUpdates(boolean isOverwritten) {
-        OwnUpdates all = DetachedEntities.ownUpdates(entity, statements(), lock);
-        return isOverwritten ? all : all.exceptUnderReleasedLocks();
     }
 
     private boolean isUncommitted(int attribute) {
@@ -422,15 +455,18 @@ final class EntityRefresh {
         }
         // With a proven writer, and in the transaction that has read the owner, a policy is no reason for doubt. A
         // commit resets the lock mode.
-        Rows trusted = isRefreshed && entry.getLockMode() != LockMode.NONE ? Rows.SOME : Rows.ALL;
-        var finding = new CollectionChange(old, mapping, session, statements(), this::isHiddenByCaller)
+        Rows trusted = isRefreshed && entry.getLockMode() != LockMode.NONE ? Rows.SOME : Rows.VIEW;
+        var finding = new CollectionChange(
+                        old, mapping, session, statements(), each -> isEdited && isHiddenByCaller(each))
                 .find(
                         id(),
                         before,
                         ours,
                         current[i] != read,
                         stored,
-                        tables -> visibility.of(tables).compareTo(trusted) <= 0);
+                        tables -> visibility.of(tables).compareTo(trusted) <= 0
+                                && !mayBeInTwin()
+                                && !mayBeInTwin(mapping.getCollectionSpaces(), SessionStatements.keyColumns(mapping)));
         if (finding == CollectionChange.Finding.NONE) {
             return false;
         }
@@ -455,7 +491,7 @@ final class EntityRefresh {
     /** For a row that the reader has not found: whether another writer has deleted it, if only softly. It may just be hidden. */
     boolean isDeleted(TableVisibility tables) {
         visibility = tables;
-        if (isUnreliable(persister, Rows.MAYBE_OTHERS)) {
+        if (mayBeInTwin()) {
             return false;
         }
         // This read ignores @SQLRestriction and @TenantId, as an association or a native query may have.
@@ -470,12 +506,14 @@ final class EntityRefresh {
                     && AttributeValues.isKnown(loadedState[i])
                     && !values.areEqual(types[i], loadedState[i], storedState[i])
                     && !Rounding.mayBeStoredAs(loadedState[i], storedState[i])
-                    && !isExplained(i, isDirty)) {
+                    && !explainsHiddenRow(i)) {
                 return true;
             }
         }
         return storedState == null
-                && tables.of(persister.getPropertySpaces()) == Rows.ALL
+                && tables.of(persister.getPropertySpaces())
+                                .compareTo(DetachedEntities.wasWritten(entity) ? Rows.ALL : Rows.VIEW)
+                        <= 0
                 && !statements().mayInvent(persister);
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import java.util.Map;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistrationException;
@@ -9,7 +10,7 @@ import org.hibernate.event.spi.InitializeCollectionEventListener;
 
 /** The collections that were loaded on demand, so that no fetch join has narrowed them. Thread-safe. */
 final class LazyCollections implements InitializeCollectionEventListener {
-    private static final WeakIdentityMap<Object, Boolean> ALL = new WeakIdentityMap<>();
+    private static final WeakIdentityMap<Object, Map<String, Map<String, ?>>> ALL = new WeakIdentityMap<>();
 
     static void install(SessionFactoryImplementor factory) {
         try {
@@ -21,14 +22,15 @@ final class LazyCollections implements InitializeCollectionEventListener {
         }
     }
 
-    static boolean contains(PersistentCollection<?> collection) {
-        return ALL.get(collection) != null;
+    /** The filters with which it was loaded, or null if it is none of them. */
+    static Map<String, Map<String, ?>> filtersOf(PersistentCollection<?> collection) {
+        return ALL.get(collection);
     }
 
     @Override
     public void onInitializeCollection(InitializeCollectionEvent event) {
         if (!event.getCollection().wasInitialized()) {
-            ALL.put(event.getCollection(), true);
+            ALL.put(event.getCollection(), SessionStatements.filtersOf(event.getSession()));
         }
     }
 }

@@ -45,8 +45,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * query, and saving one would overwrite the previous holder's update. Loaded only if the application has Hibernate.
  *
  * <p>Clearing or replacing the persistence context would detach the caller's entities. {@code EntityManager.refresh} discards pending
- * changes, and cascades. So a second session reads the rows on the same connection, and {@link EntityRefresh} copies what another
- * writer has changed. That session can't see all that the application's has seen, so a difference alone proves nothing: see {@link SessionStatements},
+ * changes, and cascades. So a second session reads the rows on the same connection, and {@link EntityRefresh} copies what
+ * has changed. That session can't see all that the application's has seen, so a difference alone proves nothing: see {@link SessionStatements},
  * {@link OwnUpdates} and {@link TableVisibility}. An entity in doubt stays as it is, and {@link StaleWrites} checks its write.
  */
 final class PersistenceContexts {
@@ -133,11 +133,14 @@ final class PersistenceContexts {
         // A locking read may have returned a newer row than the transaction's snapshot has.
         entities.removeIf(entity -> writes.readsSnapshot() && entity.isLocked());
         if (!entities.isEmpty()) {
-            inTransactionWithoutFlush(session, () -> merge(session, entities, passed));
+            inTransactionWithoutFlush(session, () -> {
+                merge(session, entities, passed);
+                writes.noteSchema();
+            });
         }
         for (EntityRefresh entity : entities) {
             if (entity.isCurrent()) {
-                unrefreshed.remove(entity.entity());
+                writes.markRefreshed(entity.entity());
             } else if (hasTable(entity.persister())
                     && session.getPersistenceContextInternal().isEntryFor(entity.entity())) {
                 inDoubt.add(entity.persister().getEntityName());
@@ -364,7 +367,7 @@ final class PersistenceContexts {
         return session.isTransactionInProgress() && session.accessTransaction().getRollbackOnly();
     }
 
-    private static boolean isJta(SessionImplementor session) {
+    static boolean isJta(SessionImplementor session) {
         return session.getTransactionCoordinator()
                 .getTransactionCoordinatorBuilder()
                 .isJta();

@@ -36,17 +36,16 @@ final class RowState {
     private static final Long NULL = 0x9e3779b97f4a7c15L;
 
     private final EntityPersister persister;
-    private final long time = BulkUpdates.now();
     private final long[] packed;
     /** The values that are not packed. Null if all of those are collections. */
     private final Object[] others;
 
     /**
-     * A difference between two states. The values are in the form in which they are kept.
+     * A difference between two states.
      *
      * @param column null for the inverse side of an association
      */
-    record Change(SelectableMapping column, boolean isNumber, Object before, Object after) {}
+    record Change(SelectableMapping column, boolean isNumber) {}
 
     RowState(EntityPersister persister, Object[] attributes) {
         this(persister, attributes, false);
@@ -161,11 +160,6 @@ final class RowState {
         return persister;
     }
 
-    /** When the row had this state, in terms of {@link BulkUpdates#now()}. */
-    long time() {
-        return time;
-    }
-
     boolean differsAt(int index, RowState later, SessionImplementor session) {
         return !changesAt(index, later, session).isEmpty();
     }
@@ -197,9 +191,9 @@ final class RowState {
             }
         } else if (one == CLEARED || later == CLEARED || differ(type, one, later, session)) {
             boolean isNumber = Number.class.isAssignableFrom(type.getReturnedClass());
-            mapping.forEachSelectable((i, column) -> changes.add(new Change(column, isNumber, one, later)));
+            mapping.forEachSelectable((i, column) -> changes.add(new Change(column, isNumber)));
             if (changes.isEmpty()) {
-                changes.add(new Change(null, isNumber, one, later));
+                changes.add(new Change(null, isNumber));
             }
         }
         return changes;

@@ -13,12 +13,9 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.core.PreparedStatementSetter;
 
-/** Asks PostgreSQL, on the application's own connection, which transaction has written a row. Each result is null, empty or false if the database can't tell. */
+/** Asks PostgreSQL, on the application's own connection, about rows and their writers. A result is empty or false if the database can't tell. */
 final class RowWriters {
     private static final Log LOG = Log.of(RowWriters.class);
-    /** A row has only the lower 32 bits. */
-    static final String CURRENT = "(txid_current_if_assigned() % 4294967296)::text";
-
     private static final String ABORTED_TRANSACTION = "25P02";
 
     private RowWriters() {}
@@ -33,29 +30,35 @@ final class RowWriters {
         return query(session, sql, mayFail, new ArgumentPreparedStatementSetter(parameters));
     }
 
-    static String lastTransaction(SessionImplementor session, EntityPersister type, String table, Object id) {
-        return (String) valueOf(session, type, table, id, "xmin::text");
-    }
-
     /** @param condition SQL, in which the row is named {@code t} */
     static boolean matches(
             SessionImplementor session, EntityPersister type, String table, Object id, String condition) {
-        return Boolean.TRUE.equals(valueOf(session, type, table, id, condition));
+        return valuesOf(session, type, table, id, condition).contains(true);
     }
 
-    private static Object valueOf(
-            SessionImplementor session, EntityPersister type, String table, Object id, String value) {
-        List<Object> row = areKnown(session)
-                ? query(session, select(type, table, value), true, query -> type.getIdentifierType()
-                        .nullSafeSet(query, id, 1, session))
-                : List.of();
-        return row.isEmpty() ? null : row.get(0);
+    static List<Object> valuesOf(
+            SessionImplementor session, EntityPersister type, String table, Object id, String values) {
+        return areKnown(session) ? queryById(session, select(type, table, values), type, id) : List.of();
+    }
+
+    /** True if the table can't be read. */
+    static boolean mayExist(
+            SessionImplementor session, EntityPersister type, String table, List<String> key, Object id) {
+        return !queryById(session, "SELECT EXISTS (" + select(key, table, "1") + ")", type, id)
+                .contains(false);
+    }
+
+    private static List<Object> queryById(SessionImplementor session, String sql, EntityPersister type, Object id) {
+        return query(session, sql, true, query -> type.getIdentifierType().nullSafeSet(query, id, 1, session));
     }
 
     /** A query of one row, whose parameters are its id. */
     static String select(EntityPersister type, String table, String value) {
-        String key = String.join(" = ? AND ", SessionStatements.columnsOf(type.getIdentifierMapping()));
-        return "SELECT " + value + " FROM " + table + " t WHERE " + key + " = ?";
+        return select(SessionStatements.columnsOf(type.getIdentifierMapping()), table, value);
+    }
+
+    private static String select(List<String> key, String table, String value) {
+        return "SELECT " + value + " FROM " + table + " t WHERE " + String.join(" = ? AND ", key) + " = ?";
     }
 
     /** @param mayFail as for a view. Without a savepoint, that would abort the application's transaction */
@@ -78,7 +81,7 @@ final class RowWriters {
                     // This failure has aborted the transaction, whose commit would silently roll back.
                     throw e;
                 }
-                LOG.debug("can't read the id of a transaction", e);
+                LOG.debug("a query of the JPA checks has failed", e);
                 if (savepoint != null) {
                     connection.rollback(savepoint);
                 }

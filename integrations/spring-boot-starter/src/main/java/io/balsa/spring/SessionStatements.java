@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.Filter;
 import org.hibernate.binder.internal.TenantIdBinder;
@@ -27,42 +29,68 @@ import org.hibernate.resource.jdbc.spi.StatementInspector;
  * of that. Recording keeps a reference to the text, which is examined only when a lock finds a difference. Thread-safe.
  */
 final class SessionStatements {
-    private static final int MAX_CHARACTERS = 256 * 1024;
+    private static final int MAX_CHARACTERS = 4 * 1024 * 1024;
+    /** Beyond this, only a few statements per combination of tables are kept, so that generated SQL displaces no other. */
+    private static final int MAX_UNGROUPED_CHARACTERS = 256 * 1024;
+
+    private static final int MAX_PER_GROUP = 16;
+    private static final Pattern TABLE = Pattern.compile("\\b(from|join)\\s+\\S+", Pattern.CASE_INSENSITIVE);
     private static final Pattern UPDATE =
             Pattern.compile("\\bupdate\\s.*?\\sset\\s", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final WeakIdentityMap<Object, SessionStatements> ALL = new WeakIdentityMap<>();
 
-    private final long start = BulkUpdates.now();
+    private final Map<Statement, Integer> groups = new HashMap<>();
     private final Set<Statement> statements = new HashSet<>();
     private long characters;
 
     private record Statement(String sql, Map<String, Map<String, ?>> filters) {}
 
-    private record Recorder(SessionFactoryImplementor factory, StatementInspector next) implements StatementInspector {
+    private record Recorder(SessionFactoryImplementor factory, StatementInspector next, ClaimDetector claims)
+            implements StatementInspector {
         @Override
         public String inspect(String sql) {
             for (SessionImplementor session : PersistenceContexts.boundSessions()) {
-                if (session.getFactory() != factory
-                        || session.getPersistenceContextInternal().isFlushing()) {
-                    continue;
-                }
-                if (!sql.startsWith("select ")
-                        && session.isTransactionInProgress()
-                        && UPDATE.matcher(sql).find()) {
-                    BulkUpdates.ofThread().add(sql, session);
-                } else {
-                    of(session).add(new Statement(sql, filtersOf(session)));
+                if (session.getFactory() == factory) {
+                    record(sql, session);
                 }
             }
             return next.inspect(sql);
+        }
+
+        private void record(String sql, SessionImplementor session) {
+            boolean isSelect = sql.startsWith("select ");
+            boolean mayClaim =
+                    RowWriters.areKnown(session) && session.isTransactionInProgress() && CallersTransaction.isActive();
+            if (!session.getPersistenceContextInternal().isFlushing()) {
+                if (isSelect || !UPDATE.matcher(sql).find()) {
+                    of(session).add(new Statement(sql, filtersOf(session)));
+                } else if (mayClaim) {
+                    claims.beforeUpdate(sql, session);
+                }
+            }
+            // Sequences and row locks count as writes for PostgreSQL, but only sometimes.
+            if (mayClaim && (!isSelect || sql.contains("nextval") || sql.contains(" for "))) {
+                TransactionOutcome.current().mayHaveWritten = true;
+            }
         }
     }
 
     static void install(EntityManagerFactory bean) {
         SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
         LazyCollections.install(factory);
-        if (factory.getSessionFactoryOptions() instanceof SessionFactoryOptionsBuilder options) {
-            options.applyStatementInspector(new Recorder(factory, applicationsInspector(factory)));
+        factory.getMappingMetamodel().forEachEntityDescriptor(type -> {
+            if (!type.isVersioned()) {
+                recordNewSessions(factory);
+            }
+        });
+    }
+
+    /** If all entities have a version, this waits until a lock meets something that no version covers. */
+    static void recordNewSessions(SessionFactoryImplementor factory) {
+        if (factory.getSessionFactoryOptions() instanceof SessionFactoryOptionsBuilder options
+                && !(options.getStatementInspector() instanceof Recorder)) {
+            options.applyStatementInspector(
+                    new Recorder(factory, applicationsInspector(factory), new ClaimDetector(factory)));
         }
     }
 
@@ -79,21 +107,30 @@ final class SessionStatements {
     }
 
     private synchronized void add(Statement statement) {
-        if (isComplete() && !statements.contains(statement)) {
-            characters += statement.sql.length();
-            if (isComplete()) {
-                statements.add(statement);
+        if (characters > MAX_CHARACTERS || statements.contains(statement)) {
+            return;
+        }
+        if (characters > MAX_UNGROUPED_CHARACTERS) {
+            String tables = TABLE.matcher(statement.sql)
+                    .results()
+                    .map(MatchResult::group)
+                    .collect(Collectors.joining(" "));
+            if (groups.merge(new Statement(tables, statement.filters), 1, Integer::sum) > MAX_PER_GROUP) {
+                return;
             }
         }
+        characters += statement.sql.length();
+        statements.add(statement);
     }
 
-    /** In terms of {@link BulkUpdates#now()}. */
-    long start() {
-        return start;
-    }
-
-    synchronized boolean isComplete() {
-        return characters <= MAX_CHARACTERS;
+    /** Whether a statement that was not kept may have fetched such a collection. */
+    synchronized boolean mayLackFetchOf(CollectionPersister collection) {
+        return statements.isEmpty()
+                || characters > MAX_CHARACTERS
+                || groups.entrySet().stream()
+                        .filter(group -> group.getValue() > MAX_PER_GROUP)
+                        .anyMatch(group ->
+                                reads(new SqlText(group.getKey().sql.replaceFirst("(?i)^from \\S+", "")), collection));
     }
 
     private synchronized boolean any(Predicate<SqlText> test) {

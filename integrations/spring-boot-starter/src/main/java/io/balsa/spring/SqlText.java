@@ -22,22 +22,9 @@ record SqlText(String sql) {
     private static final Pattern EQUALITY = pattern(COLUMN + "=" + COLUMN);
     private static final Pattern DECLARATION = pattern(" (\\w+\\d_)\\d+ ");
     private static final Pattern CLAUSE = pattern("(?= left join |(?<! left) join | where )");
-    private static final Pattern TARGET =
-            pattern("\\b(?<!for |key |do |then )update (?:only )?(?:[\\w$-]+\\.)*([\\w$]+)");
-    private static final Pattern PLAIN_UPDATE = pattern("update (?!.*(\\breturning\\b|;.))");
-    private static final Pattern STRING = pattern("'(?:[^']++|'')*+'");
-    private static final Pattern WORD = pattern("'[\\w.+-]{0,64}'");
-    private static final Pattern PARAMETER = pattern("\\(('[^']*+')(?:::[\\w ]+)?\\)");
 
     SqlText {
         sql = SPACE.matcher(unquoted(sql)).replaceAll(" ").strip();
-    }
-
-    /** Removes the casts with which PostgreSQL's driver prints parameters, and masks each string that could be taken for SQL. */
-    static String withSimpleLiterals(String sql) {
-        String masked = STRING.matcher(sql)
-                .replaceAll(string -> WORD.matcher(string.group()).matches() ? "$0" : "'#'");
-        return PARAMETER.matcher(masked).replaceAll("$1");
     }
 
     private static Pattern pattern(String regex) {
@@ -73,26 +60,14 @@ record SqlText(String sql) {
         return has("\\bupdate " + name(table)) || (has("\\bupdate (\\w+_\\d+ )?set ") && mentions(table));
     }
 
-    /** The unqualified names of the tables that it updates. */
-    List<String> targets() {
-        return TARGET.matcher(sql)
-                .results()
-                .map(match -> match.group(1))
-                .distinct()
-                .toList();
+    /** Whether an update gives a column a value that does not depend on its old one. */
+    boolean replaces(String column) {
+        String value = assignedTo(column);
+        return !value.isEmpty() && !value.contains(OLD_VALUE);
     }
 
-    /** Whether the driver reports how many rows it has updated. */
-    boolean isPlainUpdate() {
-        return PLAIN_UPDATE.matcher(sql).lookingAt();
-    }
-
-    /** Whether a plain update with simple literals can only match rows that have this value. */
-    boolean requires(String column, Object value) {
-        String equality = name(column) + " ?= ?('?)(?-i:" + Pattern.quote(value.toString()) + ")\\1";
-        SqlText outline = new SqlText(outline(pattern(equality).matcher(sql).replaceAll("<required>")));
-        return outline.has(" where (.* and )?<required>( and |;?$)")
-                && !outline.has("\\b(or|from|case)\\b|--|" + OLD_VALUE);
+    boolean tests(String column) {
+        return has(" where .*" + name(column));
     }
 
     boolean selects(String column) {

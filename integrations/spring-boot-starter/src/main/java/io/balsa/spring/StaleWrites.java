@@ -3,6 +3,7 @@ package io.balsa.spring;
 import jakarta.persistence.OptimisticLockException;
 import java.sql.Connection;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -27,7 +28,10 @@ final class StaleWrites implements SessionEventListener {
     private final transient IdentityHashMap<Object, EntityRefresh> checked = new IdentityHashMap<>();
     private final transient Set<Object> checkedCollections = PersistenceContexts.identitySet();
     private final transient Set<Object> unseen = PersistenceContexts.identitySet();
+    /** These are stale after all if the method selects another schema than the refresh has read. */
+    private final transient Set<Object> refreshed = PersistenceContexts.identitySet();
 
+    private transient String schema;
     private transient Set<Object> unrefreshed = Set.of();
     private transient boolean readsSnapshot;
 
@@ -69,6 +73,18 @@ final class StaleWrites implements SessionEventListener {
         locks.push(lock);
         unrefreshed = entities;
         unseen.clear();
+        refreshed.clear();
+    }
+
+    void noteSchema() {
+        schema = RowWriters.areKnown(session) ? session.doReturningWork(Connection::getSchema) : null;
+    }
+
+    void markRefreshed(Object entity) {
+        unrefreshed.remove(entity);
+        if (schema != null) {
+            refreshed.add(entity);
+        }
     }
 
     private void dropReleased() {
@@ -99,12 +115,16 @@ final class StaleWrites implements SessionEventListener {
     @Override
     public void flushStart() {
         dropReleased();
-        if (locks.isEmpty() || (!readsSnapshot && unrefreshed.isEmpty())) {
+        if (locks.isEmpty() || (!readsSnapshot && unrefreshed.isEmpty() && refreshed.isEmpty())) {
             return;
         }
         try {
             if (!readsSnapshot) {
-                List<EntityRefresh> changed = changed();
+                List<EntityRefresh> changed = new ArrayList<>(changed());
+                if (changed.stream().anyMatch(each -> refreshed.contains(each.entity()))
+                        && schema.equals(session.doReturningWork(Connection::getSchema))) {
+                    changed.removeIf(each -> refreshed.contains(each.entity()));
+                }
                 PersistenceContexts.merge(session, changed, Set.of());
                 changed.stream()
                         .filter(each -> !each.isCompared() && !each.persister().isVersioned())
@@ -124,7 +144,7 @@ final class StaleWrites implements SessionEventListener {
     }
 
     private boolean mayBeStale(Object entity) {
-        return readsSnapshot || unrefreshed.contains(entity);
+        return readsSnapshot || unrefreshed.contains(entity) || refreshed.contains(entity);
     }
 
     private List<EntityRefresh> changed() {

@@ -107,6 +107,10 @@ class JpaDifferentialTest extends BillingTest {
                             .executeUpdate());
                 default -> {}
             }
+            if (then == Then.INCREMENTED && service == unlocked) {
+                // Plain JPA would lose the increment.
+                customer.balance += 5;
+            }
             if (isMerged()) {
                 entities.clear();
             }
@@ -291,7 +295,8 @@ class JpaDifferentialTest extends BillingTest {
                     Outcome expected = program.run(unlocked, () -> {});
                     assertThat(expected.result).as("%s", program).isNotNull();
                     Outcome alone = program.run(locked, () -> {});
-                    if (!alone.equals(expected)) {
+                    boolean mustFail = then == Then.INCREMENTED && !program.refreshesCustomer();
+                    if (mustFail ? alone.result != null : !alone.equals(expected)) {
                         faults.add("%n%s alone: %s, not %s".formatted(program, alone, expected));
                     }
                     Outcome contended = program.run(locked, JpaDifferentialTest::secondWriter);

@@ -70,6 +70,16 @@ class JpaEvidenceTest extends BillingTest {
         return bulkWith("update Customer set balance = ?1", balance);
     }
 
+    private static int claim() {
+        return bulkWith("update Customer set status = ?1", "claimed");
+    }
+
+    private static void assertFinishes(Customer customer) {
+        customer.status = "done";
+        save(customer);
+        assertThat(find().status).isEqualTo("done");
+    }
+
     private static void assertRejected(Object entity) {
         assertThatThrownBy(() -> save(entity)).isInstanceOf(OptimisticLockingFailureException.class);
     }
@@ -202,24 +212,21 @@ class JpaEvidenceTest extends BillingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anUpdateOfAnEmbeddableExplainsOnlyItsColumn(boolean hasOtherWriter) {
+    void anUpdateOfAnEmbeddableIsNotOverwritten(boolean hasOtherWriter) {
         Product product = entities.find(Product.class, 1L);
         other.update("UPDATE product SET reserved = 1 WHERE ?", hasOtherWriter);
         bulkWith("update Product set stock.units = ?1", 5);
-        if (hasOtherWriter) {
-            assertRejected(product);
-        } else {
-            save(product);
-        }
+        assertRejected(product);
     }
 
     @Test
     void aClaimOutlastsManyOtherUpdates() {
         Customer customer = find();
         bulkWith("update Customer set status = ?1", "claimed");
-        unlocked.call(null, () -> IntStream.range(0, 300)
-                .map(i -> bulkWith("update Product set price = ?1", i))
-                .sum());
+        assertThat(IntStream.range(0, 300)
+                        .map(i -> bulk("update Customer set modified = instant where id = 2"))
+                        .sum())
+                .isZero();
         customer.status = "done";
         save(customer);
         assertThat(find().status).isEqualTo("done");
@@ -381,6 +388,8 @@ class JpaEvidenceTest extends BillingTest {
             other.execute("UPDATE customer SET " + theirs + "; INSERT INTO customer VALUES (2, 0, 'new')");
             inOneTransaction(ours);
             assertRejected(customer);
+            customer.status = "done";
+            assertRejected(customer);
         }
     }
 
@@ -392,22 +401,21 @@ class JpaEvidenceTest extends BillingTest {
                 null,
                 () -> bulk("update Customer set status = 'claimed' where id = 2")
                         + locked.underOtherKey(() -> setBalance(0)));
+        customer.status = "done";
         assertRejected(customer);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "update Customer set balance = balance + ?1",
-                "update Customer set balance = balance - ?1",
                 "update Customer set status = lower(str(?1))",
                 "flush; update Customer set status = 'claimed'",
                 "update Customer set status = 'claimed'; update Customer set balance = 7 where id = 7",
-                "update Customer set status = 'claimed' where id = ?1; update Customer set balance = 7 where id = 1",
+                "delete Invoice where id = 7; update Customer set status = 'claimed'",
                 "jdbc SELECT FROM customer FOR UPDATE; update Customer set status = 'claimed'",
                 "jdbc UPDATE invoice SET paid = true; update Customer set status = 'claimed'; jdbc DELETE FROM invoice",
                 "jdbc INSERT INTO customer VALUES (2); update Customer set status = 'claimed' where id = ?1 and status = 'new'",
-                "update Customer set status = 'claimed' where id = ?1; jdbc UPDATE customer SET status = 'running'"
+                "update Customer set status = 'claimed' where id = ?1; update Customer set status = 'running'"
             })
     void aCommittedClaimChangesNoResult(String statements) {
         for (boolean isDetached : new boolean[] {false, true}) {
@@ -431,9 +439,8 @@ class JpaEvidenceTest extends BillingTest {
                 ALTER TABLE customer RENAME TO rest; CREATE TABLE customer (LIKE rest) PARTITION BY LIST (id);
                 ALTER TABLE customer ATTACH PARTITION rest DEFAULT""");
         Customer customer = find();
-        setBalance(5);
-        save(customer);
-        assertThat(find().balance).isZero();
+        claim();
+        assertFinishes(customer);
     }
 
     @ParameterizedTest
@@ -460,17 +467,18 @@ class JpaEvidenceTest extends BillingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc UPDATE customer SET balance = 5", "update Invoice set paid = true", "flush"})
-    void jdbcAndTriggersOfTheCurrentTransactionChangeNoResult(String write) {
+    void jdbcAndTriggersOfTheCurrentTransactionAreSeen(String write) {
         other.execute(
                 """
                 CREATE FUNCTION charge() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE customer SET balance = balance + 5; RETURN NULL; END';
                 CREATE TRIGGER charge AFTER UPDATE ON invoice EXECUTE FUNCTION charge();
                 CREATE TRIGGER charge AFTER UPDATE OF status ON customer EXECUTE FUNCTION charge()""");
-        assertSameWithoutLock(service -> unlocked.call(null, () -> {
+        unlocked.call(null, () -> {
             Customer customer = find();
             inOneTransaction(write);
-            return service.call(customer, () -> customer.balance++);
-        }));
+            int stored = jdbc.queryForObject("SELECT balance FROM customer", Integer.class);
+            return assertThat(locked.call(customer, () -> customer.balance++)).isEqualTo(stored);
+        });
     }
 
     @Test
@@ -557,9 +565,9 @@ class JpaEvidenceTest extends BillingTest {
     @ExtendWith(OutputCaptureExtension.class)
     void anUnlockedUpdateOnTheSameThreadWarns(CapturedOutput log) {
         Customer customer = find();
-        setBalance(10);
-        save(customer);
-        assertThat(log.getAll()).containsPattern("Customer.balance was read before a lock.*overwrites.*@Version");
+        claim();
+        assertFinishes(customer);
+        assertThat(log.getAll()).containsPattern("Customer.status was read before a lock.*overwrites.*@Version");
     }
 
     @Test
@@ -572,20 +580,61 @@ class JpaEvidenceTest extends BillingTest {
                             .setParameter(2, -5)
                             .setParameter(3, Instant.ofEpochSecond(1, 123_456_789))
                             .executeUpdate());
-            save(customer);
-            assertThat(find().status).isEqualTo("new");
+            assertFinishes(customer);
+            assertThat(find().balance).isEqualTo(-5);
+            resetRows();
         }
     }
 
     @Test
-    void aClaimCountsOnlyUnderAllTheSameKeys() {
-        Customer first = find();
-        locked.underKeys(List.of(1, 2), () -> setBalance(1));
-        locked.underKeys(List.of(2, 1), () -> entities.merge(first));
-        Customer second = find();
-        locked.underKeys(List.of(1, 2), () -> setBalance(2));
-        assertThatThrownBy(() -> locked.underKeys(List.of(1, 3), () -> entities.merge(second)))
-                .hasMessageContaining("newer 'balance'");
+    void aClaimUnderAReleasedLockCountsOnlyInItsSession() {
+        Customer detached = find();
+        inRequest(() -> {
+            Customer managed = find();
+            locked.underKeys(List.of(1, 2), JpaEvidenceTest::claim);
+            assertFinishes(managed);
+            return locked.call(null, JpaEvidenceTest::claim);
+        });
+        detached.status = "done";
+        assertRejected(detached);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"claimed, false", "claimed, true", "cancelled, false", "cancelled, true"})
+    void aClaimOfOneRowExcusesNoOtherRow(String theirs, boolean isOneTransaction) {
+        other.execute("INSERT INTO customer VALUES (2, 0, 'new'), (3, 0, 'new')");
+        List<Customer> all = entities.createQuery("from Customer order by id", Customer.class)
+                .getResultList();
+        other.update("UPDATE customer SET status = ? WHERE id = 2", theirs);
+        Supplier<Integer> claims = () -> all.stream()
+                .mapToInt(each ->
+                        bulkWith("update Customer set status = 'claimed' where id = ?1 and status = 'new'", each.id))
+                .sum();
+        assertThat(isOneTransaction ? unlocked.call(null, claims) : claims.get())
+                .isEqualTo(2);
+        all.forEach(each -> each.status = "done");
+        save(all.get(0));
+        assertRejected(all.get(1));
+        save(all.get(2));
+    }
+
+    @Test
+    void aClaimOutlastsARollback() {
+        Customer customer = find();
+        claim();
+        other.execute("BEGIN; DELETE FROM tag; UPDATE customer SET balance = 1; ROLLBACK");
+        assertFinishes(customer);
+    }
+
+    @Test
+    void aWorkerMayClaimWhatAnotherThreadHasRead() {
+        Customer customer = find();
+        customer.status = "done";
+        onNewThread(() -> {
+            bulk("update Customer set status = 'claimed' where status = 'new'");
+            return save(customer);
+        });
+        assertThat(find().status).isEqualTo("done");
     }
 
     @Test
@@ -598,13 +647,39 @@ class JpaEvidenceTest extends BillingTest {
         });
     }
 
-    @Test
-    void aClaimOnOneThreadMaySetSeveralColumns() {
-        Customer customer = find();
-        bulk("update Customer set balance = balance + 1, status = 'claimed', modified = instant");
-        customer.status = "done";
-        save(customer);
+    @ParameterizedTest
+    @ValueSource(strings = {"detached", "edited before", "refreshed", "unrefreshed"})
+    void aClaimKeepsItsOtherColumns(String how) {
+        other.execute("INSERT INTO product SELECT generate_series(4, 50), 0");
+        inRequest(() -> {
+            Customer customer = find();
+            bulk("update Customer set balance = balance + 1, status = 'claimed', modified = instant");
+            switch (how) {
+                case "detached" -> entities.clear();
+                case "edited before" -> customer.status = "done";
+                case "unrefreshed" ->
+                    entities.createQuery("from Product", Product.class).getResultList();
+                default -> {}
+            }
+            return locked.call(null, () -> {
+                customer.status = "done";
+                return entities.merge(customer);
+            });
+        });
         assertThat(find().status).isEqualTo("done");
+        assertThat(find().balance).isOne();
+        assertThat(find().modified).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted = paid", "amount = 5"})
+    void theCallersBulkUpdateOfElementsIsSeen(String change) {
+        inRequest(() -> {
+            Customer customer = find();
+            Hibernate.initialize(customer.invoices);
+            bulk("update Invoice set " + change);
+            return assertThat(locked.call(customer, customer::due)).isEqualTo(10);
+        });
     }
 
     @ParameterizedTest
@@ -646,14 +721,7 @@ class JpaEvidenceTest extends BillingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "update Customer set deleted = true",
-                "update Invoice set deleted = paid",
-                "update Invoice set paid = true",
-                "persist",
-                "hide"
-            })
+    @ValueSource(strings = {"update Customer set deleted = true", "persist", "hide"})
     void theCallersOwnWriteChangesNoEntity(String write) {
         assertSameWithoutLock(service -> {
             Customer customer = find();
@@ -718,6 +786,7 @@ class JpaEvidenceTest extends BillingTest {
         Customer customer = find();
         bulk("update Customer set status = 'claimed', balance = balance + 1");
         other.execute("UPDATE customer SET " + change);
+        customer.status = "done";
         assertRejected(customer);
     }
 
@@ -849,22 +918,21 @@ class JpaEvidenceTest extends BillingTest {
     }
 
     @Test
-    void aClaimCountsUnderTheSameKeyAnOuterLockOrTheLockOfTheRead() {
+    void aClaimCountsUnderAnOuterLockOrTheLockOfTheRead() {
         Customer first = find();
-        locked.call(null, () -> setBalance(1));
-        save(first);
-        Customer second = find();
         locked.underOtherKey(() -> {
-            setBalance(2);
-            return save(second);
+            claim();
+            assertFinishes(first);
+            return null;
         });
-        Customer third = locked.underOtherKey(() -> {
+        Customer second = locked.underOtherKey(() -> {
             Customer customer = find();
-            setBalance(3);
+            claim();
             return customer;
         });
-        onNewThread(() -> save(third));
-        assertThat(find().balance).isZero();
+        second.status = "archived";
+        onNewThread(() -> save(second));
+        assertThat(find().status).isEqualTo("archived");
     }
 
     @Test

@@ -192,9 +192,12 @@ public final class RaftGroup<M> implements AutoCloseable {
         return calls.client();
     }
 
-    /** The leader that this member knows; empty if it knows none. */
+    /** The leader that this member knows; empty if it knows none. A member that is closing names itself only within {@link LeadershipListener#stopped}. */
     public Optional<NodeId> leader() {
-        return node.status().leader().map(LeaderHint::id);
+        return node.status()
+                .leader()
+                .map(LeaderHint::id)
+                .filter(known -> !known.equals(id()) || !leaders.hasResigned());
     }
 
     /** Whether this member leads, as far as it knows; see {@link #onLeaderChange}. */

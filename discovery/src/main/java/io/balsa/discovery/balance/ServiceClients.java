@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * One {@link LoadBalancer} and one {@link ServiceClient} per service, all with the same configuration. Each is created when it is first
@@ -22,6 +23,7 @@ public final class ServiceClients implements AutoCloseable {
     private final ServiceDiscovery discovery;
     private final LoadBalancerConfig balancing;
     private final RetryConfig retry;
+    private final Function<String, InstanceFilter> filters;
 
     // Guarded by this.
     private final Map<String, LoadBalancer> balancers = new HashMap<>();
@@ -30,9 +32,23 @@ public final class ServiceClients implements AutoCloseable {
 
     /** Sends no request yet. */
     public ServiceClients(ServiceDiscovery discovery, LoadBalancerConfig balancing, RetryConfig retry) {
+        this(discovery, balancing, retry, service -> InstanceFilter.any());
+    }
+
+    /**
+     * Calls only the instances that match the filter of their service. Sends no request yet.
+     *
+     * @param filters called with the name of each service at its first use; returns {@link InstanceFilter#any} for no filter
+     */
+    public ServiceClients(
+            ServiceDiscovery discovery,
+            LoadBalancerConfig balancing,
+            RetryConfig retry,
+            Function<String, InstanceFilter> filters) {
         this.discovery = Objects.requireNonNull(discovery, "discovery");
         this.balancing = Objects.requireNonNull(balancing, "balancing");
         this.retry = Objects.requireNonNull(retry, "retry");
+        this.filters = Objects.requireNonNull(filters, "filters");
     }
 
     /**
@@ -69,7 +85,8 @@ public final class ServiceClients implements AutoCloseable {
         if (isClosed) {
             throw new IllegalStateException("these service clients are closed");
         }
-        return balancers.computeIfAbsent(service, name -> LoadBalancer.watching(discovery, name, balancing));
+        return balancers.computeIfAbsent(
+                service, name -> LoadBalancer.watching(discovery, name, balancing, filters.apply(name)));
     }
 
     /**

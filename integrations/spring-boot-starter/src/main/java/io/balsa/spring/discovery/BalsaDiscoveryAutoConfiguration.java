@@ -6,6 +6,7 @@ import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.ServiceClients;
 import io.balsa.spring.BalsaAutoConfiguration;
 import io.balsa.statemachine.session.Session;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -32,7 +33,12 @@ public class BalsaDiscoveryAutoConfiguration {
                 session, properties.savedLists() == null ? options : options.withSavedLists(properties.savedLists()));
     }
 
-    /** Calls services as {@code balsa.network.retry} and {@code balsa.network.load-balancer} say. */
+    @Bean
+    SmartInitializingSingleton balsaFilterCheck(Environment environment) {
+        return () -> FilterProperties.warnOfNumbers(environment);
+    }
+
+    /** Calls services as {@code balsa.discovery.filters}, {@code balsa.network.retry} and {@code balsa.network.load-balancer} say. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(ServiceDiscovery.class)

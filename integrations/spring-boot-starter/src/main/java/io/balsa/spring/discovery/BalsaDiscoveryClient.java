@@ -3,7 +3,7 @@ package io.balsa.spring.discovery;
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.InstanceFilter;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -15,10 +15,10 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 public final class BalsaDiscoveryClient implements DiscoveryClient {
     private final ServiceDiscovery discovery;
     private final int order;
-    private final Map<String, InstanceFilter> filters;
+    private final Function<String, InstanceFilter> filters;
     private final UnlistedServices unlisted = new UnlistedServices();
 
-    BalsaDiscoveryClient(ServiceDiscovery discovery, int order, Map<String, InstanceFilter> filters) {
+    BalsaDiscoveryClient(ServiceDiscovery discovery, int order, Function<String, InstanceFilter> filters) {
         this.discovery = discovery;
         this.order = order;
         this.filters = filters;
@@ -31,8 +31,7 @@ public final class BalsaDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return FoundInstance.callable(
-                discovery.discover(serviceId), filters.getOrDefault(serviceId, InstanceFilter.any()));
+        return FoundInstance.callable(discovery.discover(serviceId), filters.apply(serviceId));
     }
 
     /** Empty, with one warning, for a user who may not read all services. */

@@ -2,7 +2,7 @@ package io.balsa.spring.discovery;
 
 import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.balance.InstanceFilter;
-import java.util.Map;
+import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
@@ -12,10 +12,10 @@ import reactor.core.publisher.Mono;
 public final class BalsaReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceDiscovery discovery;
     private final int order;
-    private final Map<String, InstanceFilter> filters;
+    private final Function<String, InstanceFilter> filters;
     private final UnlistedServices unlisted = new UnlistedServices();
 
-    BalsaReactiveDiscoveryClient(ServiceDiscovery discovery, int order, Map<String, InstanceFilter> filters) {
+    BalsaReactiveDiscoveryClient(ServiceDiscovery discovery, int order, Function<String, InstanceFilter> filters) {
         this.discovery = discovery;
         this.order = order;
         this.filters = filters;
@@ -29,8 +29,7 @@ public final class BalsaReactiveDiscoveryClient implements ReactiveDiscoveryClie
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
         return Mono.fromFuture(() -> discovery.discoverAsync(serviceId))
-                .flatMapIterable(
-                        list -> FoundInstance.callable(list, filters.getOrDefault(serviceId, InstanceFilter.any())));
+                .flatMapIterable(list -> FoundInstance.callable(list, filters.apply(serviceId)));
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class BalsaServiceInstanceListSupplier implements ServiceInstanceLi
     /** @param context the load balancer's context for one service, which Spring passes to the bean methods of its configuration */
     public BalsaServiceInstanceListSupplier(ApplicationContext context) {
         service = LoadBalancerClientFactory.getName(context.getEnvironment());
-        filter = FilterProperties.read(context.getEnvironment()).getOrDefault(service, InstanceFilter.any());
+        filter = FilterProperties.read(context.getEnvironment()).apply(service);
         Binder properties = Binder.get(context.getEnvironment());
         cacheTtl = properties
                         .bind("spring.cloud.loadbalancer.cache.enabled", Boolean.class)

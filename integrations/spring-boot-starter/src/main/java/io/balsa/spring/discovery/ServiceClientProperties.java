@@ -39,7 +39,7 @@ record ServiceClientProperties(
                     "balsa.network.retry and balsa.network.load-balancer apply to calls through the ServiceClients bean."
                             + " For @LoadBalanced clients, configure Spring Cloud LoadBalancer.");
         }
-        return new ServiceClients(discovery, balancing, retry);
+        return new ServiceClients(discovery, balancing, retry, FilterProperties.readLeniently(environment));
     }
 
     /** Warns of the keys that do not match a regular expression. */

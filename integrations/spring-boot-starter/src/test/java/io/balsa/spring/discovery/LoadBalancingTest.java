@@ -9,6 +9,7 @@ import io.balsa.discovery.ServiceDiscovery;
 import io.balsa.discovery.UpdateListener;
 import io.balsa.discovery.balance.Call;
 import io.balsa.discovery.balance.CallRequest;
+import io.balsa.discovery.balance.InstanceFilter;
 import io.balsa.discovery.balance.RetryConfig;
 import io.balsa.discovery.balance.ServiceClients;
 import io.balsa.raft.client.AccessDeniedException;
@@ -43,9 +44,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -59,6 +63,7 @@ import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSupplie
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.MapPropertySource;
 import reactor.core.publisher.Mono;
 
 /** Which instances Spring Cloud's clients and its load balancer find. */
@@ -202,6 +207,26 @@ class LoadBalancingTest {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void theServiceClientsApplyTheFilterAndANumberGetsOneWarning(CapturedOutput log) {
+        register(instance("old").withVersion("1.1"), instance("new").withVersion("1.10"));
+        Map<String, Object> yaml = Map.of("balsa.discovery.filters." + service + ".version", 1.10);
+        application
+                .withInitializer(context ->
+                        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("yaml", yaml)))
+                .run(context -> {
+                    for (int i = 0; i < 4; i++) {
+                        try (Call call = context.getBean(ServiceClients.class)
+                                .balancer(service)
+                                .choose(CallRequest.any())) {
+                            assertThat(call.instance().id()).isEqualTo("old");
+                        }
+                    }
+                });
+        assertThat(log).containsOnlyOnce("version is a number, and selects '1.1'");
+    }
+
+    @Test
     void aFilterWithAMisspelledKeyFailsStartup() {
         application
                 .withPropertyValues("balsa.discovery.filters.orders.tag=eu")
@@ -227,18 +252,20 @@ class LoadBalancingTest {
     void whoMayNotListAllServicesSeesNone() {
         for (RuntimeException failure :
                 List.of(new AccessDeniedException("denied"), new UnsupportedOperationException("no list"))) {
-            assertThat(new BalsaDiscoveryClient(failingWith(failure), 1, Map.of()).getServices())
+            assertThat(new BalsaDiscoveryClient(failingWith(failure), 1, name -> InstanceFilter.any()).getServices())
                     .isEmpty();
-            assertThat(new BalsaReactiveDiscoveryClient(failingWith(failure), 1, Map.of())
+            assertThat(new BalsaReactiveDiscoveryClient(failingWith(failure), 1, name -> InstanceFilter.any())
                             .getServices()
                             .collectList()
                             .block())
                     .isEmpty();
         }
         ServiceDiscovery down = failingWith(new NotAppliedException("down"));
-        assertThatThrownBy(new BalsaDiscoveryClient(down, 1, Map.of())::getServices)
+        assertThatThrownBy(new BalsaDiscoveryClient(down, 1, name -> InstanceFilter.any())::getServices)
                 .hasMessage("down");
-        assertThatThrownBy(new BalsaReactiveDiscoveryClient(down, 1, Map.of()).getServices()::blockLast)
+        assertThatThrownBy(
+                        new BalsaReactiveDiscoveryClient(down, 1, name -> InstanceFilter.any()).getServices()
+                                ::blockLast)
                 .hasMessage("down");
     }
 
@@ -261,7 +288,7 @@ class LoadBalancingTest {
                 assertThatThrownBy(() -> discovery.discover("payroll"))
                         .isInstanceOf(AccessDeniedException.class)
                         .hasMessageContaining("payroll");
-                DiscoveryClient client = new BalsaDiscoveryClient(discovery, 1, Map.of());
+                DiscoveryClient client = new BalsaDiscoveryClient(discovery, 1, name -> InstanceFilter.any());
                 assertThat(client.getServices()).isEmpty();
                 assertThat(client.getInstances(service)).hasSize(1);
             }

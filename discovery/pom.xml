@@ -103,7 +103,13 @@
       <version>${snappy.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- To test that ServiceClient recognizes the failures of RestClient. -->
+    <!-- To test that ServiceClient recognizes the failures of Jakarta REST and RestClient. -->
+    <dependency>
+      <groupId>jakarta.ws.rs</groupId>
+      <artifactId>jakarta.ws.rs-api</artifactId>
+      <version>3.1.0</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>

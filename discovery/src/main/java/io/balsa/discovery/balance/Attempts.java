@@ -6,6 +6,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -27,7 +28,7 @@ final class Attempts {
 
     private final String service;
     private final RetryConfig retry;
-    private final Predicate<Throwable> retried;
+    private final BiPredicate<ServiceInstance, Throwable> retried;
     private final Predicate<Throwable> ejecting;
     private final CircuitBreaker breaker;
     private final long begun;
@@ -39,7 +40,7 @@ final class Attempts {
             String service,
             CallRequest request,
             RetryConfig retry,
-            Predicate<Throwable> retried,
+            BiPredicate<ServiceInstance, Throwable> retried,
             Predicate<Throwable> ejecting,
             CircuitBreaker breaker) {
         this.service = service;
@@ -91,10 +92,11 @@ final class Attempts {
             request = request.avoiding(chosen.instance());
         }
         // If no list of instances came in time, do not wait again.
-        boolean isTried = chosen == null ? failure instanceof NoInstanceException : retried.test(failure);
+        boolean isTried =
+                chosen == null ? failure instanceof NoInstanceException : retried.test(chosen.instance(), failure);
         int failures = earlier.size() + 1;
         if (!isAbandoned && failures < retry.maxAttempts() && isTried) {
-            earlier.add(new FailedAttempt(describe(chosen), failure));
+            earlier.add(new FailedAttempt(describe(chosen, failure), failure));
             return retry.delayNanos(failures, ThreadLocalRandom.current().nextDouble());
         }
         long lasted = breaker.getCurrentTimestamp() - begun;
@@ -107,7 +109,7 @@ final class Attempts {
         }
         if (isOfInstance || !earlier.isEmpty()) {
             tell(wrapped);
-            wrapped.addSuppressed(new FailedAttempt(describe(chosen), null));
+            wrapped.addSuppressed(new FailedAttempt(describe(chosen, failure), null));
         }
         return OVER;
     }
@@ -122,13 +124,17 @@ final class Attempts {
         earlier.forEach(failure::addSuppressed);
     }
 
-    private String describe(Call chosen) {
+    private String describe(Call chosen, Throwable failure) {
         String attempt =
                 "attempt " + (earlier.size() + 1) + " of " + retry.maxAttempts() + ", service '" + service + "', ";
         if (chosen == null) {
             return attempt + "no instance";
         }
         ServiceInstance instance = chosen.instance();
-        return attempt + "instance '" + instance.id() + "' at " + instance.address() + ":" + instance.port();
+        return attempt + "instance '" + instance.id() + "' at " + instance.address() + ":" + instance.port()
+                + CallFailures.addressOf(failure)
+                        .filter(address -> !address.belongsTo(instance))
+                        .map(address -> ", which may have received the request, since the failure names " + address)
+                        .orElse("");
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.discovery.balance;
 
+import io.balsa.statemachine.session.ServiceInstance;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,6 +12,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.FileSystemException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -19,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Classifies the exceptions of failed calls. Knows those of the JDK, Spring's HTTP clients, Apache HttpClient, OkHttp, Feign and Jetty.
+ * Classifies the exceptions of failed calls. Knows those of the JDK, Spring's HTTP clients, Apache HttpClient, OkHttp, Feign, Jetty and Jakarta REST.
  * It does not search the causes of other exceptions, such as a {@code SQLException}: they may come from a step after the request.
  */
 public final class CallFailures {
@@ -32,6 +34,9 @@ public final class CallFailures {
             "reactor.core.Exceptions$ReactiveException",
             "feign.RetryableException",
             "feign.FeignException");
+
+    private static final Set<String> JAKARTA_WRAPPERS =
+            Set.of("jakarta.ws.rs.ProcessingException", "javax.ws.rs.ProcessingException");
 
     private static final Set<String> CONNECT_TIMEOUTS = Set.of(
             "java.net.http.HttpConnectTimeoutException",
@@ -48,11 +53,33 @@ public final class CallFailures {
      * was refused or could not be made, or the host is unknown. After a timeout or a broken connection, that is unknown.
      *
      * <p>A client that follows a redirect or retries by itself, as Feign's default {@code Retryer} does, may report only its last connection.
-     * Turn that off for requests that must not be carried out twice.
+     * Turn that off for requests that must not be carried out twice. This method does not know the instance; the default rule of
+     * {@link ServiceClient} also compares the address.
      */
     public static boolean isNotSent(Throwable failure) {
         Throwable cause = transportCause(failure);
-        return isConnectFailure(cause) && !isReconnect(cause);
+        return isConnectFailure(cause)
+                && !isReconnect(cause)
+                && !isThrownIn(cause, "sun.net.www.protocol.http.HttpURLConnection.followRedirect");
+    }
+
+    /** The innermost address that a failure names, since a wrapper has the URL from before a redirect. */
+    static Optional<FailedAddress> addressOf(Throwable failure) {
+        Throwable outer = unwrap(failure);
+        Optional<FailedAddress> inner =
+                outer.getCause() != null && isClientWrapper(outer) ? addressOf(outer.getCause()) : Optional.empty();
+        return inner.or(() -> FailedAddress.in(outer));
+    }
+
+    /** Like {@link #isNotSent}, unless the failure names another address: the instance may have responded before that connection failed. */
+    static boolean isNotSentTo(ServiceInstance instance, Throwable failure) {
+        // Released versions never retried Jakarta REST, so its callers may rely on that for a second request.
+        boolean needsAddress =
+                JAKARTA_WRAPPERS.contains(unwrap(failure).getClass().getName());
+        return isNotSent(failure)
+                && addressOf(failure)
+                        .map(address -> address.belongsTo(instance))
+                        .orElse(!needsAddress);
     }
 
     private static boolean isConnectFailure(Throwable cause) {
@@ -124,6 +151,7 @@ public final class CallFailures {
             return false;
         }
         return CLIENT_WRAPPERS.contains(failure.getClass().getName())
+                || JAKARTA_WRAPPERS.contains(failure.getClass().getName())
                 // Mono.block(timeout)
                 || (cause instanceof TimeoutException
                         && isThrownIn(failure, "reactor.core.publisher.BlockingSingleSubscriber."));

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -25,8 +26,10 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * <p><b>Which failures are tried again.</b> By default, only failures after which no instance can have received the request, such
- * as a refused connection ({@link CallFailures#isNotSent}). So the default is safe for calls that must not be carried out twice.
- * For other calls, such as reads, use {@code orders.retryingOn(CallFailures::isOfInstance)}, which also tries again after
+ * as a refused connection ({@link CallFailures#isNotSent}). A failure that names a host or port which the instance has not registered is
+ * not retried, since it may come from a redirect or a second request. Some clients name none, such as the JDK's and Jetty: with them, a call that
+ * must not be carried out twice sends one request, and follows no redirect. A failure of Jakarta REST is retried only if it names the instance.
+ * For idempotent calls, such as reads, use {@code orders.retryingOn(CallFailures::isOfInstance)}, which also tries again after
  * timeouts and broken connections.
  *
  * <p><b>Which failures count against the instance</b>, so that it is ejected after several in a row:
@@ -52,7 +55,7 @@ public final class ServiceClient {
 
     private final LoadBalancer balancer;
     private final RetryConfig retry;
-    private final Predicate<Throwable> retried;
+    private final BiPredicate<ServiceInstance, Throwable> retried;
     private final Predicate<Throwable> ejecting;
     private final CircuitBreaker breaker;
     private final Timer timer;
@@ -60,13 +63,13 @@ public final class ServiceClient {
     private ServiceClient(
             LoadBalancer balancer,
             RetryConfig retry,
-            Predicate<Throwable> retried,
+            BiPredicate<ServiceInstance, Throwable> retried,
             Predicate<Throwable> ejecting,
             CircuitBreaker breaker,
             Timer timer) {
         this.balancer = balancer;
         this.retry = Objects.requireNonNull(retry, "retry");
-        this.retried = Objects.requireNonNull(retried, "retried");
+        this.retried = retried;
         this.ejecting = Objects.requireNonNull(ejecting, "ejecting");
         this.breaker = Objects.requireNonNull(breaker, "breaker");
         this.timer = timer;
@@ -81,7 +84,7 @@ public final class ServiceClient {
         return new ServiceClient(
                 balancer,
                 RetryConfig.defaults(),
-                CallFailures::isNotSent,
+                CallFailures::isNotSentTo,
                 CallFailures::isOfInstance,
                 CircuitBreaker.of(balancer.service(), USUAL_BREAKER),
                 timer);
@@ -93,12 +96,14 @@ public final class ServiceClient {
     }
 
     /**
-     * The same client with another rule for failures that lead to another attempt.
+     * The same client with another rule for failures that lead to another attempt. It alone decides, whatever address a failure names.
      *
      * @param failures gets the exception without wrappers such as {@link ExecutionException}
      */
     public ServiceClient retryingOn(Predicate<Throwable> failures) {
-        return new ServiceClient(balancer, retry, failures, ejecting, breaker, timer);
+        Objects.requireNonNull(failures, "failures");
+        return new ServiceClient(
+                balancer, retry, (instance, failure) -> failures.test(failure), ejecting, breaker, timer);
     }
 
     /**

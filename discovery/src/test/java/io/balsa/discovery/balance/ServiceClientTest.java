@@ -241,14 +241,20 @@ class ServiceClientTest {
 
     @Test
     void restClientFailsOverAndEjects() {
-        RestClient down = RestClient.create("http://127.0.0.1:" + LocalPorts.free());
-        for (int i = 0; i < 90; i++) {
-            client.call(instance -> {
-                called.add(instance.id());
-                return instance.id().equals("i0")
-                        ? down.post().body("order").retrieve().body(String.class)
-                        : "ok";
-            });
+        int port = LocalPorts.free();
+        RestClient down = RestClient.create("http://127.0.0.1:" + port);
+        List<ServiceInstance> instances = new ArrayList<>(Service.equal(3));
+        instances.set(0, ServiceInstance.of(Service.NAME, "i0", "127.0.0.1", port));
+        try (LoadBalancer oneDown = LoadBalancer.among(Service.NAME, instances, LoadBalancerConfig.defaults())) {
+            ServiceClient orders = ServiceClient.over(oneDown, timer);
+            for (int i = 0; i < 90; i++) {
+                orders.call(instance -> {
+                    called.add(instance.id());
+                    return instance.id().equals("i0")
+                            ? down.post().body("order").retrieve().body(String.class)
+                            : "ok";
+                });
+            }
         }
         assertThat(called)
                 .filteredOn("i0"::equals)

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.ServiceConnectionLimits;
@@ -52,7 +53,7 @@ final class GroupCalls implements AutoCloseable {
                 .timer(port.timer().shared())
                 .build();
         session = new GroupSession(commands, reads, Optional.of(port.address()));
-        memberChanges = new MemberChanges(commands, port.timer());
+        memberChanges = new MemberChanges(commands, port.address(), port.timer());
     }
 
     /** Removes the hint to the leader, because another server can't run a function of this process. */

@@ -41,6 +41,7 @@ final class GroupMemberCommands implements MemberCommands {
 
     @Override
     public String remove(NodeId member) {
-        return "changeMembers(new MembershipChange.Remove(NodeId.of(\"" + member + "\"))) on one of the other members";
+        return "changeMembers(new MembershipChange.Remove(NodeId.of(\"" + member.value()
+                + "\"))) on one of the other members";
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.ClientResponse;
@@ -41,7 +42,7 @@ class MemberChangesTest {
             .executor(callbacks::add)
             .timer(timer)
             .build();
-    private final MemberChanges changes = new MemberChanges(client, timer);
+    private final MemberChanges changes = new MemberChanges(client, "n1:7101", timer);
 
     private void runCallbacks() {
         while (!callbacks.isEmpty()) {

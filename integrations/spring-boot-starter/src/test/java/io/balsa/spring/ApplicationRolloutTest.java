@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.MembershipChange;
-import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.storage.OwnListEntry;
 import io.balsa.spring.actuator.BalsaHealthBoot3AutoConfiguration;
 import io.balsa.statemachine.node.CoordinationNode;
@@ -135,12 +134,10 @@ class ApplicationRolloutTest {
                 leaving.awaitReady(TestTimeouts.DEFAULT);
                 restarted.getBean(Session.class).close();
                 CoordinationNode staying = first.getBean(CoordinationNode.class);
-                // Only the leader accepts it, and either node may lead.
                 MembershipChange removal = new MembershipChange.Remove(leaving.id());
-                Awaitility.await().atMost(TestTimeouts.DEFAULT).until(() -> {
-                    leaving.changeMembership(removal).join();
-                    return staying.changeMembership(removal).join() instanceof ClientResponse.Done;
-                });
+                Awaitility.await().atMost(TestTimeouts.DEFAULT).untilAsserted(() -> assertThat(
+                                staying.changeMembers(removal))
+                        .succeedsWithin(TestTimeouts.DEFAULT));
             }
             OwnListEntry.delete(volume);
             try (var client = start("auto", 1, "v", volume, portOfFirst).context()) {

@@ -8,8 +8,6 @@ import io.balsa.statemachine.node.CoordinationNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,11 +82,7 @@ class LostDataTest {
                     .withPropertyValues("balsa.follow-node-list=true", "balsa.nodes.n4=127.0.0.1:" + LocalPorts.free())
                     .run(first -> Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
                         CoordinationNode node = first.getBean(CoordinationNode.class);
-                        for (ApplicationContext other : List.of(second, third)) {
-                            other.getBean(CoordinationNode.class)
-                                    .transferLeadership(Optional.of(node.id()))
-                                    .join();
-                        }
+                        assertThat(node.transferLeadership(node.id())).succeedsWithin(PATIENCE);
                         assertThat(node.health().findings()).anyMatch(finding -> finding.detail()
                                 .contains("n2, n3 must run with balsa.follow-node-list"));
                     }));

@@ -192,12 +192,46 @@ public final class CoordinationNode implements AutoCloseable {
         return node.mustStartAgain();
     }
 
-    /** Changes the members of the cluster; see {@link RaftNode#changeMembership}. */
+    /**
+     * Adds, promotes, demotes, replaces or removes one member, from any member. To add one, start it with {@link Builder#join}, add it as a
+     * learner, and promote it. A change that has to wait for a leader, an earlier change or a learner is retried for 10 s. Repeating a finished
+     * change succeeds. Take IDs from {@link #members}, since that of a member that has rejoined is not its name.
+     *
+     * @return completes, on a thread that may block, when the change is committed; {@link #members} of a follower may show it a moment later.
+     *     It fails with a {@link io.balsa.raft.client.NotAppliedException} if the change was rejected or this node is closed, or with an
+     *     {@link io.balsa.raft.client.OutcomeUnknownException}: then check {@link #members}
+     */
+    public CompletableFuture<Void> changeMembers(MembershipChange change) {
+        Objects.requireNonNull(change, "change");
+        return parts.sessions().administer((changes, timeout) -> changes.change(change, timeout));
+    }
+
+    /**
+     * Changes the members if this node leads; see {@link RaftNode#changeMembership}.
+     *
+     * @deprecated Its future completes normally even if nothing has changed, as on a follower. Use {@link #changeMembers}.
+     */
+    @Deprecated
     public CompletableFuture<ClientResponse> changeMembership(MembershipChange change) {
         return node.changeMembership(change);
     }
 
-    /** Transfers the leadership; see {@link RaftNode#transferLeadership}. */
+    /**
+     * Transfers the leadership to a voter, from any member. Commands wait meanwhile.
+     *
+     * @return completes when that voter leads, and this node knows it. It retries and fails like {@link #changeMembers}
+     */
+    public CompletableFuture<Void> transferLeadership(NodeId voter) {
+        Objects.requireNonNull(voter, "voter");
+        return parts.sessions().administer((changes, timeout) -> changes.transferLeadership(voter, timeout));
+    }
+
+    /**
+     * Transfers the leadership if this node leads; see {@link RaftNode#transferLeadership}.
+     *
+     * @deprecated Its future completes normally even if nothing has changed, as on a follower. Use {@link #transferLeadership(NodeId)}.
+     */
+    @Deprecated
     public CompletableFuture<ClientResponse> transferLeadership(Optional<NodeId> target) {
         return node.transferLeadership(target);
     }
@@ -268,7 +302,7 @@ public final class CoordinationNode implements AutoCloseable {
     }
 
     /**
-     * Transfers the leadership if the node has it, and stops the node. Closing twice does nothing.
+     * Transfers the leadership if the node has it, and stops the node, also on an interrupted thread. Closing twice does nothing.
      *
      * <p>It also closes the open sessions of {@link #openSession}, but does not end them at the cluster. Their locks and
      * services stay until their time to live is over. To release them at once, close the sessions before the node.
@@ -278,9 +312,17 @@ public final class CoordinationNode implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        parts.sessions().refuseNew();
-        parts.closeAll().run();
-        parts.sessions().close();
+        // An earlier interrupt would skip the handover, and leave the log open.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            parts.sessions().refuseNew();
+            parts.closeAll().run();
+            parts.sessions().close();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Describes a node and starts it. */

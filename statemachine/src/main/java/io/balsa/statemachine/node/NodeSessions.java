@@ -1,9 +1,14 @@
 package io.balsa.statemachine.node;
 
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.client.ApplicationThreads;
+import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NettyRaftService;
@@ -21,6 +26,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -38,6 +45,9 @@ final class NodeSessions implements AutoCloseable {
      */
     private static final Duration FIRST_OPEN_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The default request timeout of a {@link io.balsa.raft.RaftGroup}. */
+    private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
+
     /** The group name for sessions of other members on the port for members. */
     static final String GROUP = "balsa-sessions";
 
@@ -48,11 +58,15 @@ final class NodeSessions implements AutoCloseable {
     private final Function<String, Optional<HostAndPort>> memberAddresses;
     private final Tls tls;
     private final BooleanSupplier isDiverged;
+    private final Timer adminTimer = new ThreadTimer("balsa-member-changes");
     // Guarded by this.
     /** The client of each session. The session is added when it is open. */
     private final Map<RaftClient, Optional<Session>> sessions = new HashMap<>();
 
     private NetworkThreads threads;
+    /** Null until its first use. Its client is among those of the sessions. */
+    private MemberChanges memberChanges;
+
     private boolean closed;
 
     private volatile boolean wasReady;
@@ -129,6 +143,29 @@ final class NodeSessions implements AutoCloseable {
     StateClient withoutSession(SessionOptions options, UnaryOperator<RaftService> check) {
         RaftClient client = begin(options, check);
         return StateClient.over(client, options, () -> end(client));
+    }
+
+    /** Runs an administrative call with a client of this node, which finds the leader. */
+    CompletableFuture<Void> administer(BiFunction<MemberChanges, Duration, CompletableFuture<Void>> call) {
+        SessionOptions options =
+                SessionOptions.builder().requestTimeout(ADMIN_TIMEOUT).build();
+        MemberChanges changes;
+        synchronized (this) {
+            if (closed) {
+                return CompletableFuture.failedFuture(
+                        new NotAppliedException(closedFailure().getMessage()));
+            }
+            if (memberChanges == null) {
+                memberChanges = new MemberChanges(begin(options, UnaryOperator.identity()), clientAddress, adminTimer);
+            }
+            changes = memberChanges;
+        }
+        // The client completes its futures on threads that must not block.
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = call.apply(changes, options.requestTimeout())
+                .whenCompleteAsync(
+                        (done, failure) -> Futures.complete(result, null, failure), ApplicationThreads.shared());
+        return result;
     }
 
     private void noteReadiness(SessionState state) {
@@ -248,6 +285,10 @@ final class NodeSessions implements AutoCloseable {
             session.ifPresentOrElse(this::detach, client::close);
         });
         synchronized (this) {
+            if (memberChanges != null) {
+                memberChanges.end();
+            }
+            adminTimer.close();
             if (threads != null) {
                 threads.close();
             }

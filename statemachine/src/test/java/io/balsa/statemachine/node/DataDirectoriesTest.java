@@ -128,6 +128,7 @@ class DataDirectoriesTest {
         Awaitility.await()
                 .atMost(TestTimeouts.DEFAULT)
                 .until(() -> cluster.node(cluster.awaitLeader())
+                                .raft()
                                 .changeMembership(change)
                                 .get()
                         instanceof ClientResponse.Done);

@@ -132,7 +132,7 @@ class ForwardingTest {
                     .toList();
             assertThat(puts.stream().map(CompletableFuture::join)).isSorted();
 
-            leader.transferLeadership(Optional.empty()).join();
+            leader.raft().transferLeadership(Optional.empty()).join();
             session.keyValues().put("key", "last");
             assertThat(session.keyValues().get("key").orElseThrow().text()).isEqualTo("last");
         }

@@ -86,7 +86,7 @@ class LostFirstNodeTest {
     /** Asks each node until the leader has made the change. */
     private void change(MembershipChange change) {
         await().atMost(PATIENCE).until(() -> running.values().stream()
-                .anyMatch(node -> node.changeMembership(change).join() instanceof ClientResponse.Done));
+                .anyMatch(node -> node.raft().changeMembership(change).join() instanceof ClientResponse.Done));
     }
 
     private void addOthers() {

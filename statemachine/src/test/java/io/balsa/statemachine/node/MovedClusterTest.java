@@ -199,7 +199,8 @@ class MovedClusterTest {
         writeFile("n4");
         running.put("n4", builder("n4").join().start());
         MembershipChange add = new MembershipChange.AddLearner(NodeId.of("n4"), addresses.get("n4"));
-        await("n4 to be added").until(() -> awaitLeader().changeMembership(add).join() instanceof ClientResponse.Done);
+        await("n4 to be added")
+                .until(() -> awaitLeader().raft().changeMembership(add).join() instanceof ClientResponse.Done);
         assertServes();
         stop("n4");
         move("n4");

@@ -24,7 +24,6 @@ import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -139,7 +138,8 @@ class TracingTest {
         await().atMost(PATIENCE).until(() -> {
             // Also after a transfer that came too late, or another election.
             cluster.node(cluster.awaitLeader(PATIENCE))
-                    .transferLeadership(Optional.of(NodeId.of(next)))
+                    .transferLeadership(NodeId.of(next))
+                    .exceptionally(tooLate -> null)
                     .get();
             return cluster.node(former)
                     .status()

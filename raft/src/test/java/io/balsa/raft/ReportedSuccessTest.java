@@ -1,0 +1,99 @@
+package io.balsa.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.client.RequestException;
+import io.balsa.raft.client.ThreadTimer;
+import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.MemberChanges;
+import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.NodeId;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.network.CapturedWarnings;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
+import io.balsa.raft.port.LeaderHint;
+import io.balsa.raft.port.NodeStatus;
+import io.balsa.testrules.TestTimeouts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** A leader reports success, although the caller may not have what it asked for. */
+class ReportedSuccessTest {
+    private static final NodeId N1 = NodeId.of("n1");
+    private static final NodeId N2 = NodeId.of("n2");
+    private static final NodeId N3 = NodeId.of("n3");
+    private static final NodeId REJOINED = N3.onNewDisk("00000001").orElseThrow();
+
+    /** Who wins the election after each transfer; then nobody. */
+    private final Queue<NodeId> winners = new ConcurrentLinkedQueue<>();
+
+    private volatile Optional<NodeId> leader = Optional.of(N1);
+
+    @AutoClose
+    private final Timer timer = new ThreadTimer("changes");
+
+    @AutoClose
+    private final RaftClient client = RaftClient.builder()
+            .service(N1.value(), request -> respond(N1, request))
+            .connector(address -> request -> respond(NodeId.of(address), request))
+            .build();
+
+    private final MemberChanges changes = new MemberChanges(client, N1.value(), timer);
+
+    private CompletableFuture<ClientResponse> respond(NodeId id, ClientRequest request) {
+        if (!(request instanceof ClientRequest.Status)) {
+            leader = Optional.ofNullable(winners.poll());
+            return CompletableFuture.completedFuture(new ClientResponse.Done());
+        }
+        Role role = leader.equals(Optional.of(id)) ? Role.LEADER : Role.FOLLOWER;
+        Optional<LeaderHint> hint = leader.map(known -> new LeaderHint(known, known.value()));
+        Configuration members = Configuration.of(List.of(N1, N2, REJOINED));
+        return CompletableFuture.completedFuture(new ClientResponse.Status(
+                new NodeStatus("c", id, role, 1, hint, members, 0, 0, 0, 1, 0, List.of(), Optional.empty())));
+    }
+
+    @Test
+    void aTransferIsRetriedIfAnotherVoterWins() {
+        winners.addAll(List.of(N2, REJOINED));
+        changes.transferLeadership(N3, TestTimeouts.DEFAULT).join();
+        assertThat(leader).contains(REJOINED);
+    }
+
+    @Test
+    void aTransferFailsIfNobodyWins() {
+        assertThat(changes.transferLeadership(N2, Duration.ofMillis(100)))
+                .failsWithin(TestTimeouts.DEFAULT)
+                .withThrowableThat()
+                .withCauseInstanceOf(RequestException.class);
+    }
+
+    @Test
+    void aTransferFailsIfTheNodeStopsDuringTheElection() {
+        CompletableFuture<Void> transfer = changes.transferLeadership(N2, Duration.ofDays(1));
+        changes.end();
+        assertThatThrownBy(transfer::join)
+                .hasCauseInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("knows no new leader");
+    }
+
+    @Test
+    void aRemovalByTheNameOfARejoinedMemberWarnsWithItsId() {
+        try (CapturedWarnings warnings = new CapturedWarnings()) {
+            changes.change(new MembershipChange.Remove(N3), TestTimeouts.DEFAULT)
+                    .join();
+            assertThat(warnings.messages()).anyMatch(line -> line.endsWith("use its ID, " + REJOINED.value()));
+        }
+        assertThat(new GroupMemberCommands().remove(REJOINED)).contains(REJOINED.value());
+    }
+}

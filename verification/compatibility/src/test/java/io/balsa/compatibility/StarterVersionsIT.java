@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /** The starter is compiled once, against Spring Boot 3.5. These tests use those classes with the other supported versions. */
 class StarterVersionsIT {
@@ -25,6 +26,11 @@ class StarterVersionsIT {
             "import org.springframework.boot.health.contributor.",
             "import org.springframework.boot.actuate.autoconfigure.health.",
             "import org.springframework.boot.health.autoconfigure.actuate.endpoint.",
+            "of(HealthEndpointAutoConfiguration.class",
+            "of(HealthEndpointAutoConfiguration.class,"
+                    + " org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration.class",
+            "BalsaHealthBoot3AutoConfiguration.class",
+            "io.balsa.spring.actuator.BalsaHealthBoot4AutoConfiguration.class",
             "createEvaluationContext(Supplier<Authentication>",
             "createEvaluationContext(Supplier<? extends Authentication>");
 
@@ -92,9 +98,14 @@ class StarterVersionsIT {
                 "transaction",
                 "verification/testing",
                 "verification/test-rules"));
-        libraries.add(STARTER.resolve("src/test/resources"));
-        libraries.add(Application.ROOT.resolve("integrations/backends/target/test-classes"));
-        Path classes = directory.resolve("classes");
+        libraries.add(Path.of(DatabaseServer.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI()));
+        // The starter recognizes the resources of tests by this name.
+        Path classes = directory.resolve("test-classes");
+        FileSystemUtils.copyRecursively(STARTER.resolve("src/test/resources"), classes);
         List<Path> path = Javac.compile(testsForBoot4(), classes, libraries);
 
         Path log = Application.ROOT.resolve("verification/compatibility/target/starter-on-boot-4.log");

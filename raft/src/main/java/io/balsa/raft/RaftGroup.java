@@ -236,7 +236,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     /**
      * Transfers the leadership to a voter, from any member. Commands wait meanwhile. A member with a higher election priority takes it back.
      *
-     * @return completes when the former leader has stepped down for that voter's election. It fails like {@link #changeMembers}
+     * @return completes when that voter leads, and this member knows it. It fails like {@link #changeMembers}
      */
     public CompletableFuture<Void> transferLeadership(NodeId voter) {
         return calls.transferLeadership(Objects.requireNonNull(voter, "voter"), requestTimeout);
@@ -323,13 +323,14 @@ public final class RaftGroup<M> implements AutoCloseable {
     }
 
     /**
-     * Adds, promotes, replaces or removes one member. To add a member, start it with {@link Builder#join}, add it as a
+     * Adds, promotes, demotes, replaces or removes one member. To add a member, start it with {@link Builder#join}, add it as a
      * learner, and promote it when it has caught up.
      *
      * <p>If the change has to wait for an earlier change, or a promotion for a learner that is catching up, this method
-     * retries until the request timeout.
+     * retries until the request timeout. Take IDs from {@link #status()}, since that of a member that has rejoined is not its name.
      *
-     * @return completes when the change is in effect. It fails with a {@link NotAppliedException} if the change was
+     * @return completes when the change is committed; a follower's status may show it a moment later.
+     *     It fails with a {@link NotAppliedException} if the change was
      *     refused, or with an {@link io.balsa.raft.client.OutcomeUnknownException}: then look at {@link #status()}
      */
     public CompletableFuture<Void> changeMembers(MembershipChange change) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,5 +207,32 @@ class GroupLeadershipTest extends GroupFixture {
         await(others.get(1)::isLeader);
         assertThat(ofLowest).isEmpty();
         await(start(members, "n1", 100)::isLeader);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closingEndsALoopOnIsLeaderButStoppedStillLeads(boolean loopsInStarted) {
+        RaftGroup<Words> group = start(new Members("n1").builder("n1", data).state(Words::new));
+        CompletableFuture<Void> looping = new CompletableFuture<>();
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        CompletableFuture<Boolean> leadsInStopped = new CompletableFuture<>();
+        Runnable loop = () -> {
+            looping.complete(null);
+            Awaitility.await()
+                    .pollInSameThread()
+                    .until(() -> !group.isLeader() && group.leader().isEmpty());
+            finished.complete(null);
+        };
+        await(group::isLeader);
+        group.onLeadership(listener(loopsInStarted ? loop : new Thread(loop)::start, () -> {
+            finished.join();
+            propose(group, "progress=7").join();
+            leadsInStopped.complete(group.isLeader());
+        }));
+        looping.join();
+
+        group.close();
+
+        assertThat(leadsInStopped).isCompletedWithValue(true);
     }
 }

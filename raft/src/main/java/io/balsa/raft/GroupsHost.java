@@ -280,6 +280,10 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         return heartbeats.sleeping();
     }
 
+    GroupPort port() {
+        return port;
+    }
+
     GroupCatalog catalog() {
         return driver.catalog;
     }

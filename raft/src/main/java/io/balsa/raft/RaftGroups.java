@@ -72,7 +72,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /**
      * Starts this process's member of a group. The other processes start the same group, in any order. Like {@link
-     * RaftGroup.Builder#start}, it restores the state on the calling thread.
+     * RaftGroup.Builder#start}, it restores the state on the calling thread. An interrupt during the call may fail it, and affects no other group.
      *
      * <p>A group without data bootstraps with the members of the builder, once all of them have consented. A host consents only if it has the
      * same initial members for this group. Otherwise the group waits, and {@link RaftGroup#awaitReady} names that host.
@@ -176,7 +176,12 @@ public final class RaftGroups implements AutoCloseable {
                 (index, last) -> host.tell(() -> progress.accept(new MoveProgress(index, last)))));
     }
 
-    /** Adds this host to the voters of a group. It works like {@link #move}, but no replica leaves. */
+    /**
+     * Adds this host to the voters of a group. It works like {@link #move}, but no replica leaves. It may directly follow a {@link
+     * RaftGroup#changeMembers} on any host: a removed replica is rebuilt, and a demoted one is promoted.
+     *
+     * @return succeeds also if this host votes already. With {@link Builder#eachGroup}, it fails if that voter has halted or failed to start
+     */
     public CompletableFuture<Void> join(String group) {
         GroupsHost.checkName(group);
         return host.call(calls -> calls.move(group, Optional.empty(), id(), (index, last) -> {}));
@@ -205,13 +210,14 @@ public final class RaftGroups implements AutoCloseable {
 
     /**
      * <b>Replaces a group on all hosts,</b> if it exists, by one that starts on this host from a backup, with its current properties. Its former
-     * hosts then get replicas again. It needs what {@link #delete} needs.
+     * hosts then get voters again, including those of demoted voters. It needs what {@link #delete} needs.
      *
      * <p>Under an unused name, the group gets the properties and the number of voters in the backup. This host is one of them, and the others are
      * its former hosts, or substitutes for those that this cluster lacks. {@link Hosts#warnings} reports it if there are too few.
      *
      * <p>If the group exists, this host first stops its own replica, and opens the backup with a state from {@link Builder#eachGroup}. If that fails, the replica
      * restarts, and the group is unchanged. Otherwise each host moves its replica to {@code replaced/group-NAME/latest} in its data directory.
+     * If space lacks while the group serves, a host deletes the copies of earlier restores, except the last one that has executed a command.
      *
      * <p>That first opening, the trial, does not call {@code onStart}. The restored
      * replica starts with the trial's {@code GroupSetup} and its state in memory, so both may hold an exclusive resource. A

@@ -3,6 +3,8 @@ package io.balsa.raft.catalog;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.node.RaftNode;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +47,12 @@ public interface CatalogHost {
 
     /** May lose the message. */
     void send(NodeId to, byte[] message);
+
+    /** Sends a request to the replica of a group on any host. Completes normally, on any thread, also if the host does not respond. */
+    default CompletableFuture<ClientResponse> submit(NodeId to, String group, ClientRequest request) {
+        return CompletableFuture.completedFuture(
+                new ClientResponse.Unavailable("host " + to + " serves no group '" + group + "'"));
+    }
 
     /** Replaces the entry of a group, atomically and durably. */
     void save(String group, byte[] entry);

@@ -10,9 +10,12 @@ import io.balsa.raft.catalog.HostService;
 import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Roster;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
+import io.balsa.raft.logging.RepeatedFailure;
 import io.balsa.raft.network.NettyGroupTransports;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
@@ -22,6 +25,7 @@ import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.ReplacedReplicas;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,7 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Gives a {@link GroupCatalog} its thread, its connections and its files, and starts and stops replicas for it on other threads. */
-final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoCloseable {
+final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.Receiver, AutoCloseable {
     private static final Log LOG = Log.of(CatalogDriver.class);
     private static final String TOPIC = "group-catalog";
     private static final int MAX_QUEUED_MESSAGES = 16 << 10;
@@ -61,6 +65,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
 
     final Optional<ReplacedReplicas> replaced;
 
+    private final RepeatedFailure updates = new RepeatedFailure(System::nanoTime, Duration.ofSeconds(2));
     private final NodeId self;
     private final String disk;
     private final HostService service;
@@ -86,8 +91,6 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         this.groups = groups;
         this.transports = transports;
         this.files = files;
-        this.replaced = files.map(there -> new ReplacedReplicas(
-                description.settings.dataDirectory().orElseThrow(), there.logs(), description.settings.encryption));
         this.disk = HexFormat.of().formatHex(identity.storeId());
         Optional<Roster> roster = Optional.empty();
         boolean joins = description.settings.joining
@@ -119,6 +122,7 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         workers = Executors.newCachedThreadPool(DaemonThreads.named("balsa-replicas-" + self));
         restores = files.map(
                 there -> new HostRestores(description.settings, there, catalog, calls, this, groups, this::execute));
+        replaced = restores.map(HostRestores::replaced);
     }
 
     // The ticks run until this object is closed.
@@ -254,6 +258,18 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     }
 
     @Override
+    public CompletableFuture<ClientResponse> submit(NodeId to, String group, ClientRequest request) {
+        if (to.equals(self)) {
+            return groups.port().clients().service(group).submit(request);
+        }
+        return Optional.of(transports.clientAddressOf(to))
+                .filter(address -> !address.isEmpty())
+                .map(address -> groups.port().links().to(address, group))
+                .map(link -> link.submit(request).whenComplete((response, never) -> link.close()))
+                .orElseGet(() -> CatalogHost.super.submit(to, group, request));
+    }
+
+    @Override
     public void save(String group, byte[] entry) {
         files.ifPresent(there -> there.save(group, entry));
     }
@@ -335,7 +351,13 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
     }
 
     @Override
+    public Optional<String> failure() {
+        return updates.failure();
+    }
+
+    @Override
     public void failed(String group, Throwable failure) {
+        updates.failed("can't update group '" + group + "', and keeps trying: " + failure);
         if (isWarningDue(group)) {
             LOG.warn("node {} can't update group '{}', and keeps trying", self, group, failure);
         }
@@ -357,12 +379,8 @@ final class CatalogDriver implements CatalogHost, MemberMessages.Receiver, AutoC
         synchronized (this) {
             workers.shutdown();
         }
-        try {
-            thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-            workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterrupted.awaitTermination(thread, TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
+        Uninterrupted.awaitTermination(workers, TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
         calls.close();
         hostCalls.close();
     }

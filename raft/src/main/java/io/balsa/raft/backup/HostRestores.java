@@ -14,6 +14,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.DamagedRecordException;
+import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.storage.BackupFile;
 import io.balsa.raft.storage.DataDirectory;
@@ -27,6 +28,7 @@ import io.balsa.raft.storage.StoppedGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,9 @@ import java.util.function.Supplier;
 /** Stages the data that replaces a group, and carries out each {@link Restore} of a host, including those of the command line. Thread-safe. */
 public final class HostRestores {
     private static final Log LOG = Log.of(HostRestores.class);
+
+    /** How long a group gets to show that it serves. It may be electing its leader. */
+    private static final Duration SERVING_TIMEOUT = Duration.ofSeconds(10);
 
     /** Tries restored data with the application's state. */
     public interface Trial {
@@ -59,6 +64,7 @@ public final class HostRestores {
     private final CatalogHost host;
     private final Trial trial;
     private final Executor workers;
+    private final ReplacedReplicas replaced;
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
 
     /** The groups whose data is being staged. */
@@ -132,6 +138,7 @@ public final class HostRestores {
         this.host = host;
         this.trial = trial;
         this.workers = workers;
+        this.replaced = new ReplacedReplicas(data, files.logs(), settings.encryption);
         files.restores().forEach((group, bytes) -> {
             Restore order = Restore.decode(bytes);
             if (files.hasRestored(group)
@@ -142,6 +149,11 @@ public final class HostRestores {
                 files.forgetRestore(group);
             }
         });
+    }
+
+    /** The replicas that restores have replaced on this host. */
+    public ReplacedReplicas replaced() {
+        return replaced;
     }
 
     public boolean hasOrders() {
@@ -188,14 +200,19 @@ public final class HostRestores {
         return replace(group, () -> {
             try {
                 if (Files.isDirectory(file)) {
+                    Runnable unpin = replaced.pin(file);
                     try (StoppedGroup former = ReplacedReplicas.open(file, settings.encryption)) {
+                        makeSpace(group, file);
                         return stage(group, former);
+                    } finally {
+                        unpin.run();
                     }
                 }
                 BackupFile backup = BackupFile.open(file, settings.encryption);
                 if (backup.origin().group().isEmpty()) {
                     throw new IllegalArgumentException(file + " is no backup of a group of RaftGroups");
                 }
+                makeSpace(group, file);
                 return stage(group, new GroupBackup(backup));
             } catch (IOException | DamagedRecordException e) {
                 throw new IllegalArgumentException(file + " can't be read: " + e, e);
@@ -213,6 +230,7 @@ public final class HostRestores {
             NodeId replica = catalog.replicaId(group)
                     .orElseThrow(() -> new IllegalStateException("host " + settings.id + " has no replica of it"));
             DataDirectory.Identity owner = new DataDirectory.Identity(settings.clusterId, replica.value());
+            makeSpace(group, files.directoryOf(group));
             stop.run();
             try (StoppedGroup former =
                     new StoppedGroup(files.directoryOf(group), owner, settings.encryption, Optional.of(files.logs()))) {
@@ -222,6 +240,21 @@ public final class HostRestores {
                 throw e;
             }
         });
+    }
+
+    private void makeSpace(String group, Path source) {
+        replaced.makeSpace(group, source, () -> host.running(group)
+                .filter(HostRestores::serves)
+                .isPresent());
+    }
+
+    private static boolean serves(CatalogHost.Running replica) {
+        try {
+            replica.node().awaitReady(SERVING_TIMEOUT);
+            return true;
+        } catch (NotReadyException notReady) {
+            return false;
+        }
     }
 
     private CompletableFuture<Void> replace(String group, Supplier<Restore> stage) {
@@ -243,8 +276,8 @@ public final class HostRestores {
                     result.completeExceptionally(
                             failure instanceof NotAppliedException
                                     ? failure
-                                    : new NotAppliedException(
-                                            "can't restore group '" + group + "': " + failure.getMessage()));
+                                    : new NotAppliedException("can't restore group '" + group + "': "
+                                            + failure.getMessage() + ReplacedReplicas.remedyFor(failure, data)));
                     return null;
                 });
         return result;

@@ -6,7 +6,10 @@ import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +55,7 @@ public final class CatalogCalls {
         final CompletableFuture<Void> result = new CompletableFuture<>();
         final Set<NodeId> needed = new TreeSet<>();
         long ticksLeft = timeoutTicks;
+        long roundTrip;
 
         /** The incarnation in which the intent is recorded; null until then. */
         Incarnation begun;
@@ -87,7 +91,7 @@ public final class CatalogCalls {
         }
 
         void poll(Name name) {
-            Set<NodeId> responded = catalog.responded(name);
+            Set<NodeId> responded = catalog.roundTrips.caughtUp(catalog.responded(name), roundTrip);
             if (begun == null && responded.containsAll(needed) && catalog.isQuorum(responded) && !name.isForgotten) {
                 begin(name.known).ifPresent(next -> {
                     recordIntent(name, next);
@@ -226,11 +230,14 @@ public final class CatalogCalls {
     /** Changes nothing, and succeeds if {@link #restore} could begin. */
     public CompletableFuture<Void> checkRestore(String group) {
         return add(new Call("restore", group, Set.of()) {
+            private final MembersCheck members = new MembersCheck(catalog, host -> true);
+
             @Override
             Optional<Incarnation> begin(Incarnation known) {
                 checkTakesReplicas(catalog.self);
                 Name name = catalog.name(group);
                 return Optional.of(known)
+                        .filter(any -> members.poll(name) || MembersCheck.isOverdue(ticksLeft, timeoutTicks))
                         .filter(any -> canStop(name) && known.equals(name.saved.incarnation()) && !name.isOnTrial);
             }
 
@@ -439,6 +446,10 @@ public final class CatalogCalls {
      */
     public CompletableFuture<Void> move(String group, Optional<NodeId> from, NodeId to, Progress progress) {
         return add(new Call(from.isPresent() ? "move" : "join", group, Set.of(to)) {
+            private final MembersCheck members =
+                    new MembersCheck(catalog, host -> host.equals(to) || from.equals(Optional.of(host)));
+            private boolean lags;
+            private Collection<CompletableFuture<ClientResponse>> promotion = List.of();
             private Move move;
             private long copied = -1;
             private long reports;
@@ -454,6 +465,13 @@ public final class CatalogCalls {
                 if (conflict.isPresent()) {
                     throw rejected(conflict.get());
                 }
+                lags = !members.poll(catalog.name(group));
+                if (lags) {
+                    return Optional.empty();
+                }
+                List<NodeId> voters = known.voters().stream()
+                        .filter(id -> !members.isDemoted(id))
+                        .toList();
                 Optional<NodeId> leaving = from.flatMap(known::memberOn);
                 Optional<NodeId> present = known.memberOn(to);
                 if (present.filter(id -> catalog.isLost(catalog.name(group), id))
@@ -461,7 +479,7 @@ public final class CatalogCalls {
                     // The leader replaces it.
                     return Optional.empty();
                 }
-                boolean votes = present.filter(known.members()::isVoter).isPresent();
+                boolean votes = present.filter(voters::contains).isPresent();
                 boolean hasLeft = from.isEmpty()
                         || (leaving.isEmpty()
                                 && known.members().removed().stream()
@@ -471,11 +489,16 @@ public final class CatalogCalls {
                     throw rejected("node " + to + " has a replica already");
                 } else if (!votes
                         && from.isPresent()
-                        && leaving.filter(known.members()::isVoter).isEmpty()) {
-                    throw rejected("node " + from.get() + " is not among its voters, "
-                            + known.members().voters());
+                        && leaving.filter(voters::contains).isEmpty()) {
+                    throw rejected("node " + from.get() + " is not among its voters, " + voters);
                 } else if (!votes) {
                     checkTakesReplicas(to);
+                } else if (from.isEmpty() && to.equals(catalog.self) && hasFailedReplica()) {
+                    throw rejected(
+                            "this host's replica is still a voter, but has halted or failed to start. To rebuild it, first call"
+                                    + " changeMembers(new MembershipChange.Remove(NodeId.of(\""
+                                    + present.orElseThrow().value()
+                                    + "\"))) on another host");
                 }
                 NodeId joining = present.or(() -> catalog.roster().nextReplicaOn(to, known.members()))
                         .orElseThrow(
@@ -493,11 +516,49 @@ public final class CatalogCalls {
                 return Optional.of(known.with(move));
             }
 
+            /** Without {@code eachGroup}, the application may be about to restart it. */
+            private boolean hasFailedReplica() {
+                return catalog.isAutomatic
+                        && catalog.host
+                                .running(group)
+                                .map(replica -> replica.node().halted().isCompletedExceptionally())
+                                .orElseGet(
+                                        () -> catalog.host.startFailure(group).isPresent());
+            }
+
+            /** The catalog can't record a move to a demoted voter, so this call asks the leader itself. */
+            private boolean isPromotedAgain(Name name) {
+                if (promotion.stream().anyMatch(response -> response.getNow(null) instanceof ClientResponse.Done)) {
+                    return move.leaving()
+                            .filter(name.saved.incarnation().members()::isMember)
+                            .isEmpty();
+                } else if (promotion.stream().allMatch(CompletableFuture::isDone)) {
+                    MembershipChange change = move.leaving()
+                            .<MembershipChange>map(leaving -> new MembershipChange.Replace(leaving, move.joining()))
+                            .orElse(new MembershipChange.Promote(move.joining()));
+                    promotion = catalog.submitToReplicas(name, new ClientRequest.ChangeMembership(change))
+                            .values();
+                }
+                return false;
+            }
+
+            @Override
+            RequestException gaveUp(Name name, String when) {
+                return lags && !isClosed ? rejected(MembersCheck.LAGS) : super.gaveUp(name, when);
+            }
+
+            @Override
+            String afterTimeout() {
+                return members.isDemoted(move.joining()) ? ". Repeat the call to continue" : super.afterTimeout();
+            }
+
             @Override
             boolean hasSucceeded(Name name) {
                 Incarnation saved = name.saved.incarnation();
                 if (!name.known.isLive() || !name.known.isSameGroup(begun)) {
                     throw rejected("it was deleted");
+                } else if (members.isDemoted(move.joining()) && !isPromotedAgain(name)) {
+                    return false;
                 }
                 Long index = name.learners.get(move.joining());
                 if (index != null && name.reports != reports) {
@@ -533,6 +594,7 @@ public final class CatalogCalls {
             name.heard.clear();
             name.settled = null;
             catalog.ask(name);
+            call.roundTrip = catalog.roundTrips.begin();
             calls.add(call);
             return call.result;
         }

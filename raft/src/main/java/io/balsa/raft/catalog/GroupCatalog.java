@@ -3,6 +3,8 @@ package io.balsa.raft.catalog;
 import io.balsa.raft.catalog.Incarnation.Phase;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.StorageException;
 import java.util.Collection;
@@ -34,13 +36,14 @@ public final class GroupCatalog {
     /** How often {@link #tick} is called. */
     public static final long TICK_MILLIS = 100;
 
-    private static final int TICKS_PER_RETRY = 5;
+    static final int TICKS_PER_RETRY = 5;
 
     final NodeId self;
     final CatalogHost host;
     final HostAgreement hosts;
     final Confirmations confirmations = new Confirmations(this);
     final LeaderSteps leaderSteps = new LeaderSteps(this);
+    final RoundTrips roundTrips = new RoundTrips(this);
     final boolean isAutomatic;
 
     /** Changed with the lock held. That is also held during a sync, so what is saved can be read without it. */
@@ -307,6 +310,7 @@ public final class GroupCatalog {
         if (!hosts.accepts(message.roster())) {
             return;
         }
+        roundTrips.received(from, message);
         CatalogEntry entry = message.entry();
         // A question about an unused name leaves no trace.
         Name name = entry.equals(CatalogEntry.NONE)
@@ -380,6 +384,7 @@ public final class GroupCatalog {
         }
         if (retries) {
             hosts.round(peers);
+            roundTrips.retry(peers);
         }
         if (hasSamePeers && !needsScan) {
             return;
@@ -618,7 +623,7 @@ public final class GroupCatalog {
         host.peers().forEach(peer -> host.send(peer, message));
     }
 
-    private void send(NodeId to, Name name, boolean wantsResponse) {
+    void send(NodeId to, Name name, boolean wantsResponse) {
         host.send(to, message(name, wantsResponse, Map.of()));
     }
 
@@ -631,6 +636,17 @@ public final class GroupCatalog {
                         learners,
                         OptionalLong.of(hosts.digest()))
                 .encode();
+    }
+
+    /** Sends a request to a group's replica on each connected host. Returns the responses by host. */
+    Map<NodeId, CompletableFuture<ClientResponse>> submitToReplicas(Name name, ClientRequest request) {
+        Set<NodeId> peers = host.peers();
+        Map<NodeId, CompletableFuture<ClientResponse>> responses = new TreeMap<>();
+        name.known.hosts().stream()
+                .filter(to -> to.equals(self) || peers.contains(to))
+                .sorted()
+                .forEach(to -> responses.put(to, host.submit(to, name.group, request)));
+        return responses;
     }
 
     /** This host, and those that have responded about a name. */

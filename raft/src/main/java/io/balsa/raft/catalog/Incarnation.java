@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param number how many groups had this name before
  * @param initial the initial members; empty for a group that was bootstrapped from the member lists of its hosts
- * @param members the latest committed members that are known, never joint; empty if none are
+ * @param members the latest committed members that are known, never joint; empty if none are. A demoted voter stays a voter here, so that they only advance
  * @param moves those that are not over
  */
 public record Incarnation(
@@ -203,7 +203,9 @@ public record Incarnation(
     }
 
     /** Among equals, which differ in addresses, all hosts must choose the same. */
-    private static Configuration later(Configuration one, Configuration other) {
+    private static Configuration later(Configuration first, Configuration second) {
+        Configuration one = withoutDemotions(first, second);
+        Configuration other = withoutDemotions(second, first);
         int order = Long.compare(age(one), age(other));
         return (order != 0
                                 ? order
@@ -213,6 +215,19 @@ public record Incarnation(
                         >= 0
                 ? one
                 : other;
+    }
+
+    /** A demotion lowers the age, and would hide the changes after it. */
+    private static Configuration withoutDemotions(Configuration members, Configuration other) {
+        Map<Boolean, List<NodeId>> hasVoted =
+                members.learners().stream().collect(Collectors.partitioningBy(other::isVoter));
+        return new Configuration(
+                Stream.concat(members.voters().stream(), hasVoted.get(true).stream())
+                        .toList(),
+                members.outgoingVoters(),
+                hasVoted.get(false),
+                members.removed(),
+                members.addresses());
     }
 
     /** Grows with each change of members, since an id only ever goes from learner to voter to removed. */

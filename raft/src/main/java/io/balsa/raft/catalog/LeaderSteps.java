@@ -32,6 +32,8 @@ final class LeaderSteps {
         Configuration members = name.known.members();
         return !name.known.moves().isEmpty()
                 || !nextHosts(name).isEmpty()
+                // Only the replica knows of a demotion.
+                || name.applied.learners().stream().anyMatch(member -> isUnwanted(name, name.applied, member))
                 || members.members().stream()
                         .anyMatch(member -> catalog.isLost(name, member) || isUnwanted(name, members, member));
     }

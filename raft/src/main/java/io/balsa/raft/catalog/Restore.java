@@ -154,7 +154,10 @@ public record Restore(Incarnation wanted, Configuration former) {
                 .toList();
         if (!coming.isEmpty()) {
             return Optional.of(new Shortfall(
-                    lack + coming + " have not caught up. If they can't open its data, " + WAY_BACK, false));
+                    lack + coming
+                            + " have not caught up. If they lack disk space, delete copies in replaced/ there. If they can't open its data, "
+                            + WAY_BACK,
+                    false));
         } else if (hasShrunkOnPurpose(known, catalog.roster())) {
             return Optional.empty();
         }

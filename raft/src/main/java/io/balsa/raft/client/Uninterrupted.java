@@ -4,9 +4,11 @@ import io.balsa.raft.port.DaemonThreads;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Waits for what gives something back: the release of a lock, a deregistration, the end of a session. An interrupt does not end such a
@@ -49,6 +51,36 @@ public final class Uninterrupted {
             return false;
         } catch (ExecutionException | CancellationException e) {
             return true;
+        }
+    }
+
+    /** Waits until a pool that was shut down has terminated. Returns false if it has not in time. */
+    public static boolean awaitTermination(ExecutorService pool, long timeoutNanos) {
+        long beganNanos = System.nanoTime();
+        boolean isInterrupted = false;
+        while (true) {
+            try {
+                boolean hasTerminated =
+                        pool.awaitTermination(timeoutNanos - (System.nanoTime() - beganNanos), TimeUnit.NANOSECONDS);
+                if (isInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+                return hasTerminated;
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+    }
+
+    /** Hides an earlier interrupt from an action, whose file channels it would close. */
+    public static <T> T call(Supplier<T> action) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            return action.get();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

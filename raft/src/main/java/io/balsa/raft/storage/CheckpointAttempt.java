@@ -88,16 +88,23 @@ final class CheckpointAttempt {
             releaseSpace();
             copiedBytes = running.takenBytes(directory.store());
             space.require(copiedBytes, 0);
+            return;
         } catch (Exception | Error e) {
-            if (DiskSpace.isShortage(e) || running.hasTakenReserve()) {
+            boolean lacksSpace = DiskSpace.isShortage(e) || running.hasTakenReserve();
+            if (lacksSpace) {
                 running.overflowed();
                 problems.ranOutOfSpace(copiedBytes > 0 ? copiedBytes : running.usableAtStart());
             }
             StoreDirectory.deleteQuietly(files);
-            throw e;
+            boolean hasFreed = lacksSpace && space.spare().free(space.neededFor(maxBytes));
+            // A view is copied only once, so it is the next attempt that gets the space.
+            if (!hasFreed || view.isPresent()) {
+                throw e;
+            }
         } finally {
             running.finish();
         }
+        copy(source);
     }
 
     private void releaseSpace() {

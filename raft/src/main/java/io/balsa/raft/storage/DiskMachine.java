@@ -95,6 +95,11 @@ public final class DiskMachine<S extends DiskState> implements HostedMachine {
         this.wayOut = wayOut;
     }
 
+    /** Lets these copies give way to the checkpoints that this member makes or receives. */
+    public void takeSpaceFrom(SpareCopies spare) {
+        directory.takeSpaceFrom(spare);
+    }
+
     /** The open store, for the thread that applies entries. After an install it is another object. */
     public S store() {
         return store;

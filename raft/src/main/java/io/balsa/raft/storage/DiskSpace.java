@@ -10,17 +10,31 @@ import java.util.function.LongSupplier;
  * as it takes if that is less. So a small one, or one of hard links, still fits on a disk that is nearly full. Thread-safe.
  *
  * @param claimedBytes the space of the copies that are being written
+ * @param spare what gives way before a checkpoint fails
  */
-record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes) {
+record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes, SpareCopies spare) {
     private static final long MAX_RESERVE_BYTES = 1 << 30;
     private static final String NO_SPACE = "not enough disk space";
     private static final AtomicLong CLAIMED_IN_PROCESS = new AtomicLong();
+
+    DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong claimedBytes) {
+        this(totalBytes, usableBytes, claimedBytes, SpareCopies.NONE);
+    }
 
     static DiskSpace of(Path directory) {
         return new DiskSpace(
                 () -> directory.toFile().getTotalSpace(),
                 () -> directory.toFile().getUsableSpace(),
                 CLAIMED_IN_PROCESS);
+    }
+
+    DiskSpace with(SpareCopies copies) {
+        return new DiskSpace(totalBytes, usableBytes, claimedBytes, copies);
+    }
+
+    /** The usable bytes that a copy of this size needs. */
+    long neededFor(long sizeBytes) {
+        return sizeBytes + Math.min(reserveBytes(), sizeBytes);
     }
 
     long reserveBytes() {
@@ -61,10 +75,13 @@ record DiskSpace(LongSupplier totalBytes, LongSupplier usableBytes, AtomicLong c
     void require(long sizeBytes, long missingBytes) throws IOException {
         long usable = usableBytes.getAsLong();
         long reserve = Math.min(reserveBytes(), sizeBytes);
+        if (usable - missingBytes < reserve && spare.free(missingBytes + reserve)) {
+            usable = usableBytes.getAsLong();
+        }
         if (usable - missingBytes < reserve) {
             throw new IOException(NO_SPACE + ": the checkpoint needs " + sizeBytes
                     + " bytes, the log and the store need " + reserve + ", and the disk has "
-                    + Math.max(0, usable + sizeBytes - missingBytes));
+                    + Math.max(0, usable + sizeBytes - missingBytes) + spare.remedy());
         }
     }
 }

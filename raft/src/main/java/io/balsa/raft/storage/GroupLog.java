@@ -2,10 +2,13 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.core.Invariant;
 import io.balsa.raft.core.LogEntry;
+import io.balsa.raft.port.DaemonThreads;
 import io.balsa.raft.port.GroupLogs;
 import io.balsa.raft.port.LogStorage;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** The log of one group in {@link SharedGroupLogs}, while it is open. */
 final class GroupLog implements LogStorage {
@@ -59,7 +62,24 @@ final class GroupLog implements LogStorage {
     public void reset(long firstIndex) {
         checkOpen();
         state.reset(firstIndex);
-        all.sync(state.lastAt());
+        shielded(() -> all.sync(state.lastAt()));
+    }
+
+    /**
+     * Runs a sync on a thread of its own, and waits for it. A group starts on the application's thread, whose interrupt would close the file
+     * that all groups share.
+     */
+    static void shielded(Runnable sync) {
+        try {
+            CompletableFuture.runAsync(sync, task -> DaemonThreads.create("balsa-log-sync", task)
+                            .start())
+                    .join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
     }
 
     private void checkOpen() {

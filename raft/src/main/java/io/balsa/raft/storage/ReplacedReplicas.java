@@ -11,17 +11,21 @@ import io.balsa.raft.port.LogStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.SystemClock;
 import java.io.BufferedInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The replicas of a host that restores have replaced. Each is laid out like the data directory of a stopped host with one group, so {@link
@@ -30,7 +34,7 @@ import java.util.function.LongSupplier;
  * <p>{@code replaced/group-NAME/latest} is the last one. {@code earlier} is the one before it, except that a replica which took no
  * command or snapshot after its own restore displaces no other. So retrying a restore whose replica never starts keeps the data from before.
  * A command in the log may never have been applied, so {@code earlier} moves on to {@code oldest}, which only a replica that has served
- * displaces.
+ * displaces. When the disk lacks space and the group serves, all but the last one that has served may be deleted.
  */
 public final class ReplacedReplicas {
     private static final Log LOG = Log.of(ReplacedReplicas.class);
@@ -50,6 +54,9 @@ public final class ReplacedReplicas {
     private final DiskSpace space;
     private final LongSupplier nanoTime;
     private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
+
+    /** The sources of the restores in flight. Guarded by this, like the names of the kept replicas. */
+    private final List<Path> pinned = new ArrayList<>();
 
     private record Failure(RuntimeException cause, long atNanos, long backoffNanos) {}
 
@@ -148,6 +155,117 @@ public final class ReplacedReplicas {
         }
     }
 
+    /** What to append to the message of a failure on a host: empty unless space lacks, and replaced replicas take some. */
+    public static String remedyFor(Throwable failure, Path host) {
+        return DiskSpace.isShortage(failure)
+                        || String.valueOf(failure.getMessage()).contains("disk full")
+                ? remedyIn(host)
+                : "";
+    }
+
+    private static String remedyIn(Path host) {
+        long bytes = StoreDirectory.sizeOf(host.resolve("replaced"));
+        return bytes == 0
+                ? ""
+                : ". Earlier restores keep " + bytes + " bytes in replaced/ of " + host
+                        + "; move or delete the copies that you no longer need";
+    }
+
+    /** Keeps the source of a restore from giving way, until the result is run. For any thread. */
+    public synchronized Runnable pin(Path source) throws IOException {
+        Path real = source.toRealPath();
+        pinned.add(real);
+        return () -> {
+            synchronized (this) {
+                pinned.remove(real);
+            }
+        };
+    }
+
+    /**
+     * The replaced replicas of a group, as far as they may give way.
+     *
+     * @param serves whether the live group does; asked only if space lacks
+     */
+    public SpareCopies spareOf(String group, BooleanSupplier serves) {
+        return new SpareCopies() {
+            @Override
+            public boolean free(long usableBytes) {
+                return space.usableBytes().getAsLong() < usableBytes
+                        && has(group)
+                        && serves.getAsBoolean()
+                        && deleteSpare(group, usableBytes);
+            }
+
+            @Override
+            public String remedy() {
+                return remedyIn(host);
+            }
+        };
+    }
+
+    /** Lets {@linkplain #spareOf spare copies} give way to a restore from this file or directory. For any thread. */
+    public void makeSpace(String group, Path source, BooleanSupplier serves) {
+        long bytes = Files.isDirectory(source)
+                ? restoredBytesOf(source)
+                : source.toFile().length();
+        spareOf(group, serves).free(space.neededFor(bytes + LogOptions.DEFAULT.allocationBytes()));
+    }
+
+    /** A restore copies a replica's store, but not the checkpoints beside it. */
+    private static long restoredBytesOf(Path source) {
+        File[] kept = source.toFile()
+                .listFiles((parent, name) -> GroupLayout.groupOf(name).isPresent());
+        Path store = GroupLayout.storeOf(kept == null || kept.length == 0 ? source : kept[0].toPath())
+                .store();
+        return StoreDirectory.sizeOf(source) - StoreDirectory.sizeOf(store.getParent()) + StoreDirectory.sizeOf(store);
+    }
+
+    private synchronized boolean deleteSpare(String group, long usableBytes) {
+        Path discarded = directoryOf(group).resolve("discarded");
+        boolean hasDeleted = Files.exists(discarded);
+        try {
+            StoreDirectory.delete(discarded);
+            List<Path> spare = findSpare(group);
+            long spareBytes = spare.stream().mapToLong(StoreDirectory::sizeOf).sum();
+            for (Path copy : spare) {
+                long missingBytes = usableBytes - space.usableBytes().getAsLong();
+                if (missingBytes <= 0 || missingBytes > spareBytes) {
+                    break;
+                }
+                LOG.info(
+                        "group '{}' serves and lacks {} bytes of disk space, so its replaced copy {} is deleted",
+                        group,
+                        missingBytes,
+                        copy);
+                // Renamed first, so that a crash leaves no half of a replica to restore.
+                moveOver(copy, discarded);
+                StoreDirectory.delete(discarded);
+                hasDeleted = true;
+            }
+        } catch (IOException e) {
+            LOG.warn("can't free space in {}", directoryOf(group), e);
+        }
+        return hasDeleted;
+    }
+
+    /** Oldest first. If none is marked as served, the oldest stays: only restored replicas get that marker. */
+    private List<Path> findSpare(String group) throws IOException {
+        List<Path> copies = Stream.of("oldest", "earlier", "latest")
+                .map(directoryOf(group).toRealPath()::resolve)
+                .filter(copy -> Files.exists(GroupLayout.directoryOf(copy, group)))
+                .toList();
+        Optional<Path> lastServed = copies.stream().reduce((older, newer) -> hasServed(newer, group) ? newer : older);
+        return copies.stream()
+                .filter(copy -> !lastServed.equals(Optional.of(copy))
+                        && pinned.stream().noneMatch(source -> source.startsWith(copy)))
+                .toList();
+    }
+
+    private static boolean hasServed(Path copy, String group) {
+        return Files.exists(GroupLayout.directoryOf(copy, group).resolve(SERVED_MARKER));
+    }
+
     private boolean hasReplica(String group) {
         return Files.exists(GroupLayout.directoryOf(host, group)) && logs.has(group);
     }
@@ -161,7 +279,7 @@ public final class ReplacedReplicas {
             return bytes[0];
         } catch (IOException full) {
             throw new DiskFullException("not enough disk space to keep the replica's log of " + bytes[0]
-                    + " bytes; free twice that much on the disk of " + host);
+                    + " bytes; free twice that much on the disk of " + host + remedyIn(host));
         }
     }
 
@@ -210,13 +328,11 @@ public final class ReplacedReplicas {
         }
     }
 
-    private static void vacate(String group, Path latest, Path kept) throws IOException {
+    private synchronized void vacate(String group, Path latest, Path kept) throws IOException {
         Path earlier = latest.resolveSibling("earlier");
         if (Files.exists(kept) && (Files.exists(latest.resolve(USED_MARKER)) || !Files.exists(earlier))) {
             Path oldest = latest.resolveSibling("oldest");
-            boolean hasServed =
-                    Files.exists(GroupLayout.directoryOf(earlier, group).resolve(SERVED_MARKER));
-            if (hasServed || (Files.exists(earlier) && !Files.exists(oldest))) {
+            if (hasServed(earlier, group) || (Files.exists(earlier) && !Files.exists(oldest))) {
                 moveOver(earlier, oldest);
             }
             moveOver(latest, earlier);

@@ -41,7 +41,7 @@ public final class StoreDirectory {
 
     private final Path root;
     private final Syncer syncer;
-    private final DiskSpace space;
+    private volatile DiskSpace space;
     private final AtomicLong checkpoints = new AtomicLong();
 
     public StoreDirectory(Path root, Syncer syncer) {
@@ -56,6 +56,10 @@ public final class StoreDirectory {
 
     DiskSpace space() {
         return space;
+    }
+
+    void takeSpaceFrom(SpareCopies spare) {
+        space = space.with(spare);
     }
 
     Syncer syncer() {

@@ -31,6 +31,7 @@ class ReplacedReplicasTest {
     private final AtomicLong claimedBytes = new AtomicLong();
     private long usableBytes = DISK_BYTES;
     private Runnable beforeCopy = () -> {};
+    private boolean copiesTakeSpace;
     private long seconds;
     private int replicas;
     private DataDirectory directory;
@@ -51,7 +52,7 @@ class ReplacedReplicasTest {
 
     private long measureSpace() {
         beforeCopy.run();
-        return usableBytes;
+        return usableBytes - (copiesTakeSpace ? StoreDirectory.sizeOf(host.resolve("replaced")) : 0);
     }
 
     @AfterEach
@@ -151,6 +152,28 @@ class ReplacedReplicasTest {
         replaced.add("a");
         assertKeeps(2, 3);
         assertThat(replaced.problems(SELF)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "used served served, 0, true, '', oldest earlier latest",
+        "used served served, 0.5, true, '', earlier latest",
+        "used served served, 1.5, true, '', latest",
+        "used served served, 2.5, true, '', oldest earlier latest",
+        "used served served, 0.5, false, '', oldest earlier latest",
+        "used served served, 0.5, true, oldest, oldest latest",
+        "used served used, 1.5, true, '', earlier",
+        "used used used, 1.5, true, '', oldest"
+    })
+    void copiesGiveWayOnlyIfThatHelpsAGroupThatServes(
+            String kinds, double missingCopies, boolean serves, String source, String left) throws IOException {
+        replace(kinds);
+        copiesTakeSpace = true;
+        Path copies = host.resolve("replaced/group-a");
+        replaced.pin(copies.resolve(source));
+        long missingBytes = (long) (missingCopies * StoreDirectory.sizeOf(copies.resolve("latest")));
+        replaced.spareOf("a", () -> serves).free(measureSpace() + missingBytes);
+        assertThat(copies.toFile().list()).containsExactlyInAnyOrder(left.split(" ", -1));
     }
 
     @Test

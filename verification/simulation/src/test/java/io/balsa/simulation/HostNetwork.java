@@ -40,6 +40,9 @@ final class HostNetwork {
     /** By the properties of the incarnation that starts from them, which are unique. */
     final Map<Map<String, String>, SimulatedBackup> backups = new HashMap<>();
 
+    /** Until then no catalog sees the members that its replicas apply, as on busy hosts. */
+    long catalogsLagUntilNanos;
+
     private final World world;
     private final SplittableRandom random;
     private int lossPercent;

@@ -19,6 +19,8 @@ import io.balsa.raft.memory.MemorySnapshotStorage;
 import io.balsa.raft.node.CompactionPolicy;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.node.RaftOptions;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Transport;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -180,6 +182,11 @@ final class SimulatedHost {
 
         @Override
         public void onMembers(Configuration members) {
+            long lagNanos = cluster.catalogsLagUntilNanos - world.nowNanos();
+            if (lagNanos > 0) {
+                world.after(lagNanos, () -> onMembers(members));
+                return;
+            }
             applied = members;
             catalog.membersApplied();
             cluster.invariants.onMembers(group, incarnation.number(), members);
@@ -422,6 +429,26 @@ final class SimulatedHost {
             if (!(isRoster ? cluster.losingRosters : cluster.losingEntries).contains(to)) {
                 cluster.carry(id, to, false, there -> there.catalog.received(id, message));
             }
+        }
+
+        @Override
+        public CompletableFuture<ClientResponse> submit(NodeId to, String group, ClientRequest request) {
+            if (to.equals(id)) {
+                return serve(group, request);
+            }
+            CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+            cluster.carry(id, to, false, there -> {
+                CompletableFuture<?> unused = there.serve(group, request)
+                        .thenAccept(sent -> cluster.carry(to, id, false, here -> response.complete(sent)));
+            });
+            world.after(1_000 * MILLI, () -> response.complete(new ClientResponse.Unavailable("the connection broke")));
+            return response;
+        }
+
+        private CompletableFuture<ClientResponse> serve(String group, ClientRequest request) {
+            return running(group)
+                    .map(replica -> replica.node().submit(request))
+                    .orElseGet(() -> CatalogHost.super.submit(id, group, request));
         }
 
         @Override

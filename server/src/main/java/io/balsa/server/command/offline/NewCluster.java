@@ -16,6 +16,7 @@ import io.balsa.raft.storage.GroupBackup;
 import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.ImportedStore;
+import io.balsa.raft.storage.ReplacedReplicas;
 import io.balsa.raft.storage.StoppedNode;
 import io.balsa.server.CommandFailure;
 import io.balsa.server.ExitCode;
@@ -250,7 +251,8 @@ final class NewCluster {
                 GroupFiles.orderRestore(host, group, order.encode());
             }
         } catch (DataDirectoryException e) {
-            throw StoppedNodeData.failure(e);
+            throw StoppedNodeData.failure(new DataDirectoryException(
+                    e.reason(), e.getMessage() + ReplacedReplicas.remedyFor(e, config.dataDirectory()), e));
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import io.balsa.cap.CapService;
 import io.balsa.cap.CapState;
 import io.balsa.raft.adapter.HostAndPort;
+import io.balsa.raft.catalog.ReplicaService;
 import io.balsa.raft.client.AccessDeniedException;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
@@ -101,15 +102,52 @@ record ClusterStatus(List<Answer> answers, Optional<LeaderReport> report) {
 
     /** The same with another timeout than the user's. */
     static ClusterStatus ask(Cluster cluster, Duration timeout) {
-        ClusterStatus answered = connected(
-                cluster,
-                timeout,
-                nodes -> ask(cluster.resolve(), nodes, view -> view.leader().map(LeaderHint::id).stream()
-                        .filter(leader -> view.statuses().stream()
-                                .noneMatch(status -> status.id().equals(leader)))
-                        .toList()));
+        ClusterStatus answered = connected(cluster, timeout, nodes -> {
+            ClusterStatus view = ask(cluster.resolve(), nodes, ClusterStatus::silentLeader);
+            return cluster.group().isEmpty() || !view.statuses().isEmpty() ? view : view.redirected(nodes);
+        });
         cluster.requireGroup();
         return answered;
+    }
+
+    private List<NodeId> silentLeader() {
+        return leader().map(LeaderHint::id).stream()
+                .filter(leader ->
+                        statuses().stream().noneMatch(status -> status.id().equals(leader)))
+                .toList();
+    }
+
+    /** Asks the hosts to which those without a replica of the group redirect. They do so for any request but that for a status. */
+    private ClusterStatus redirected(Function<HostAndPort, RaftService> nodes) {
+        ClientRequest request =
+                new ClientRequest.ForPart(ReplicaService.DEFINITION, new byte[0], false, SHORT.toMillis());
+        List<CompletableFuture<ClientResponse>> responses = answers.stream()
+                .map(answer -> nodes.apply(answer.address()).submit(request))
+                .toList();
+        List<HostAndPort> hosts = responses.stream()
+                .flatMap(response -> response.join() instanceof ClientResponse.NotLeader other
+                        ? other.leader().stream()
+                        : Stream.empty())
+                .map(LeaderHint::clientAddress)
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .map(HostAndPort::parse)
+                .toList();
+        return hosts.isEmpty() ? this : ask(new NodeAddresses(hosts, List.of()), nodes, ClusterStatus::silentLeader);
+    }
+
+    /** The latest members that a node reports. For one of many groups it waits for them, since a host's name may be the ID of a former replica. */
+    static Optional<Configuration> askMembers(Cluster cluster) {
+        long endNanos = System.nanoTime() + cluster.timeout().toNanos();
+        ClusterStatus view = ask(cluster, SHORT);
+        while (!cluster.group().isEmpty() && view.best().isEmpty()) {
+            if (view.isDenied() || endNanos - System.nanoTime() <= 0) {
+                view.requireAnyAnswer();
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+            view = ask(cluster);
+        }
+        return view.best().map(NodeStatus::configuration);
     }
 
     /** Asks the nodes given by --cluster, and all members whose addresses they know. Waits for dead ones, too. */

@@ -77,7 +77,7 @@ public final class MemberCommand {
         change(
                 cluster,
                 output,
-                () -> new MembershipChange.Promote(present(cluster, id, Configuration::learners)),
+                () -> new MembershipChange.Promote(promoted(cluster, id)),
                 () -> id + " votes now; " + listIt(cluster, id));
     }
 
@@ -115,8 +115,7 @@ public final class MemberCommand {
                 cluster,
                 output,
                 () -> new MembershipChange.Replace(
-                        present(cluster, old, Configuration::voters),
-                        present(cluster, replacement, Configuration::learners)),
+                        present(cluster, old, Configuration::voters), promoted(cluster, replacement)),
                 () -> replacement + " votes now in place of " + old);
     }
 
@@ -153,9 +152,8 @@ public final class MemberCommand {
         NodeId host = nodeId(typed);
         return cluster.group().isEmpty()
                 ? host
-                : ClusterStatus.ask(cluster, ClusterStatus.SHORT)
-                        .best()
-                        .flatMap(status -> Move.nextReplicaOn(host, status.configuration()))
+                : ClusterStatus.askMembers(cluster)
+                        .flatMap(members -> Move.nextReplicaOn(host, members))
                         .orElse(host);
     }
 
@@ -179,6 +177,16 @@ public final class MemberCommand {
         output.print(Map.of("done", true), done.get());
     }
 
+    /** The learner with this name; or else the voter, so that a finished promotion can be repeated. */
+    private static NodeId promoted(Cluster cluster, String typed) {
+        return present(
+                cluster,
+                typed,
+                members -> members.learners().stream().map(NodeId::name).anyMatch(typed::equals)
+                        ? members.learners()
+                        : members.voters());
+    }
+
     /**
      * The present id of a member. It is not the name that the user typed if the member came back under that name without its data.
      *
@@ -186,11 +194,7 @@ public final class MemberCommand {
      */
     private static NodeId present(Cluster cluster, String typed, Function<Configuration, List<NodeId>> among) {
         NodeId name = nodeId(typed);
-        List<NodeId> members = ClusterStatus.ask(cluster, ClusterStatus.SHORT)
-                .best()
-                .map(NodeStatus::configuration)
-                .map(among)
-                .orElse(List.of());
+        List<NodeId> members = ClusterStatus.askMembers(cluster).map(among).orElse(List.of());
         return members.contains(name)
                 ? name
                 : members.stream()

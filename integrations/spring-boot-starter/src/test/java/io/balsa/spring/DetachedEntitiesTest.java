@@ -10,12 +10,14 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.h2.tools.TriggerAdapter;
 import org.hibernate.Hibernate;
+import org.hibernate.Version;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +70,10 @@ class DetachedEntitiesTest extends BankTest {
         Hibernate.initialize(account.tags);
         for (boolean commits : List.of(true, false, true, true)) {
             view.clear();
+            if (!Version.getVersionString().startsWith("6.")) {
+                // Hibernate 7 inserts an element of a detached set again at each merge, also without a lock.
+                account.tags = new HashSet<>(account.tags);
+            }
             account.tags.add("tag" + account.balance++);
             outer.executeWithoutResult(status -> bank.locked(() -> {
                 view.merge(account);

@@ -5,7 +5,7 @@ import java.util.Deque;
 
 /**
  * Linearizable reads of a follower's clients (thesis, section 6.4). All reads that are waiting share one question to the
- * leader.
+ * leader, and {@link ReadPipeline} decides when it is sent.
  *
  * <p>Only the answer to a question that was asked after a read had arrived can confirm that read. Question and answer must
  * belong to the same term and to the same run of this server.
@@ -15,6 +15,7 @@ import java.util.Deque;
  */
 final class FollowerReads {
     private final ServerState server;
+    private final ReadPipeline pipeline;
     private final Deque<Long> waiting = new ArrayDeque<>();
     /** Reads that belong to a question, oldest first. */
     private final Deque<Asked> asked = new ArrayDeque<>();
@@ -28,7 +29,14 @@ final class FollowerReads {
 
     FollowerReads(ServerState server, long firstQuestion) {
         this.server = server;
+        pipeline = new ReadPipeline(server);
         lastQuestion = firstQuestion;
+    }
+
+    /** See {@link RaftCore#offsetReadRequests}. */
+    void offsetNumbers(long offset) {
+        Invariant.check(asked.isEmpty(), "requests in flight keep their numbers");
+        lastQuestion += offset;
     }
 
     void add(long requestId) {
@@ -38,21 +46,24 @@ final class FollowerReads {
             server.outbox.refused(requestId, Ready.Refusal.Reason.BUSY);
         } else {
             waiting.addLast(requestId);
-            if (asked.isEmpty()) {
-                ask();
-            }
+            askIfDue();
         }
     }
 
-    /** Asks again if the question or its answer may be lost. */
-    void tick() {
-        if (!asked.isEmpty() && server.nowMillis - askedMillis >= 2 * server.options.heartbeatMillis()) {
+    /** Sends a request for the waiting reads, or a retry if the last request or its response may be lost. */
+    void askIfDue() {
+        if (millisUntilTimeout() <= 0) {
             ask();
         }
     }
 
     private void ask() {
         lastQuestion++;
+        // A mere retry takes no slot: an earlier response may confirm all its reads, and nothing would then free the
+        // slot.
+        if (!waiting.isEmpty()) {
+            pipeline.began(lastQuestion);
+        }
         waiting.forEach(requestId -> asked.addLast(new Asked(requestId, lastQuestion)));
         waiting.clear();
         askedMillis = server.nowMillis;
@@ -68,19 +79,22 @@ final class FollowerReads {
         while (!asked.isEmpty() && asked.peekFirst().question - response.requestId() <= 0) {
             server.outbox.confirmed(asked.removeFirst().requestId, response.index());
         }
-        if (asked.isEmpty() && !waiting.isEmpty()) {
-            ask();
-        }
+        pipeline.confirmed(response.requestId());
+        askIfDue();
     }
 
     long millisUntilTimeout() {
-        return asked.isEmpty() ? Long.MAX_VALUE : askedMillis + 2 * server.options.heartbeatMillis() - server.nowMillis;
+        long untilRetry = asked.isEmpty()
+                ? Long.MAX_VALUE
+                : askedMillis + 2 * server.options.heartbeatMillis() - server.nowMillis;
+        return waiting.isEmpty() ? untilRetry : Math.min(untilRetry, pipeline.millisUntilNextRound());
     }
 
     /** Refuses all reads, because the leader that was asked no longer leads. */
     void refuseAll() {
         asked.forEach(read -> server.outbox.refused(read.requestId, Ready.Refusal.Reason.NOT_LEADER));
         asked.clear();
+        pipeline.clear();
         waiting.forEach(requestId -> server.outbox.refused(requestId, Ready.Refusal.Reason.NOT_LEADER));
         waiting.clear();
     }

@@ -153,7 +153,8 @@ final class Progress {
         return awaitsCommits && lacksNotice(lastLogIndex);
     }
 
-    private boolean lacksNotice(long lastLogIndex) {
+    /** Whether there is a commit that the follower has not been sent, and that no entries are about to announce. */
+    boolean lacksNotice(long lastLogIndex) {
         return untoldSinceMillis != NEVER && mode == Mode.REPLICATE && nextIndex > lastLogIndex;
     }
 

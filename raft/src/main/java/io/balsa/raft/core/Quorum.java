@@ -52,6 +52,11 @@ public final class Quorum {
         return values[values.length - majority(values.length)];
     }
 
+    /** Whether two servers include a majority of the voters; in a joint configuration, both majorities. */
+    static boolean isFormedBy(Configuration configuration, NodeId one, NodeId other) {
+        return reachedByMajority(configuration, voter -> voter.equals(one) || voter.equals(other) ? 1 : 0) == 1;
+    }
+
     /**
      * Counts votes. In a joint configuration, a candidate needs both majorities.
      *

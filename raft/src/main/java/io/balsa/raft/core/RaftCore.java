@@ -158,6 +158,19 @@ public final class RaftCore {
         }
     }
 
+    /** Sets whether a round of reads may begin while another is in flight, as it may by default. That saves time, and costs messages. */
+    public void overlapReads(boolean overlaps) {
+        server.overlapsReads = overlaps;
+    }
+
+    /**
+     * Shifts the numbers of this run's requests for a read index. If all runs of a server have the same seed, each needs its
+     * own offset, such as its start time in nanoseconds. Call it before the first read.
+     */
+    public void offsetReadRequests(long offset) {
+        followerReads.offsetNumbers(offset);
+    }
+
     /** The leader's state of every other member, ordered by name. Empty in every other role. */
     public List<MemberProgress> progress() {
         return server.isLeader() ? replication.progress() : List.of();
@@ -202,7 +215,7 @@ public final class RaftCore {
             return Long.MAX_VALUE;
         }
         long millis = server.isLeader()
-                ? replication.millisUntilTimeout()
+                ? Math.min(replication.millisUntilTimeout(), reads.millisUntilRound(replication))
                 : Math.min(election.millisUntilTimeout(), followerReads.millisUntilTimeout());
         return Math.max(1, millis);
     }
@@ -326,7 +339,7 @@ public final class RaftCore {
             replication.tick();
             transfer.tick();
         } else {
-            followerReads.tick();
+            followerReads.askIfDue();
         }
     }
 
@@ -547,7 +560,7 @@ public final class RaftCore {
             }
         } else if (message instanceof Message.ReadIndexRequest request) {
             if (server.isLeader()) {
-                reads.add(request);
+                reads.add(request, replication);
             }
         } else if (message instanceof Message.ReadIndexResponse response) {
             if (server.role() == Role.FOLLOWER) {

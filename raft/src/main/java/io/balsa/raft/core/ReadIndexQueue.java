@@ -8,7 +8,7 @@ import java.util.Deque;
  * "read index").
  *
  * <p>A read waits for a confirmation round that began after it arrived. So an echo that was already on its way cannot
- * confirm it. All reads that arrive during one round share the next round.
+ * confirm it. All reads that arrive before the next round share it, and {@link ReadPipeline} decides when it begins.
  */
 final class ReadIndexQueue {
     private static final long NO_ROUND = Long.MAX_VALUE;
@@ -17,12 +17,14 @@ final class ReadIndexQueue {
     /** Oldest first. The newest ones may not belong to a round yet. */
     private final Deque<WaitingRead> waiting = new ArrayDeque<>();
 
-    private long lastRound;
+    private final ReadPipeline pipeline;
+
     private int withoutRound;
     private boolean hasConfirmed;
 
     ReadIndexQueue(ServerState server) {
         this.server = server;
+        pipeline = new ReadPipeline(server);
     }
 
     /** Adds a read of this server's clients. Refuses it if too many are waiting. */
@@ -34,9 +36,18 @@ final class ReadIndexQueue {
         }
     }
 
-    /** Adds a read of a follower's clients. Drops it if too many are waiting; the follower then asks again. */
-    void add(Message.ReadIndexRequest request) {
-        if (!isFull()) {
+    /**
+     * Adds a read of a follower's clients. Drops it if too many are waiting; the follower then asks again.
+     *
+     * <p>The follower sent the request in this term, after its reads began. For those reads, and no others, it is as good as
+     * an echo. Number 25 in DIVERGENCES.md has the proof.
+     */
+    void add(Message.ReadIndexRequest request, Replication replication) {
+        boolean isQuorum = Quorum.isFormedBy(server.configuration(), server.self, request.from());
+        if (isQuorum && replication.hasCommittedInTerm()) {
+            replication.announceCommit(request.from());
+            respond(request.from(), request.requestId(), server.log.commitIndex());
+        } else if (!isFull()) {
             add(new WaitingRead(request.requestId(), request.from()));
         }
     }
@@ -50,19 +61,24 @@ final class ReadIndexQueue {
         withoutRound++;
     }
 
+    boolean wantsRound(Replication replication) {
+        return millisUntilRound(replication) <= 0;
+    }
+
     /**
-     * Whether a round should begin. A new leader does not know which entries are committed until it has committed one of its
+     * When a round should begin. A new leader does not know which entries are committed until it has committed one of its
      * own term (section 8). Reads wait until then.
      */
-    boolean wantsRound(Replication replication) {
-        return withoutRound > 0 && replication.hasCommittedInTerm() && replication.confirmedRound() >= lastRound;
+    long millisUntilRound(Replication replication) {
+        return withoutRound > 0 && replication.hasCommittedInTerm() ? pipeline.millisUntilNextRound() : Long.MAX_VALUE;
     }
 
     /**
      * Starts a round for all reads that do not belong to one yet. They must see at least the entries that are committed now.
      */
     void startRound(Replication replication) {
-        lastRound = replication.startRound();
+        long lastRound = replication.startRound();
+        pipeline.began(lastRound);
         for (WaitingRead read : waiting) {
             if (read.round == NO_ROUND) {
                 read.round = lastRound;
@@ -77,16 +93,20 @@ final class ReadIndexQueue {
     /** Confirms the reads whose round a majority has echoed. */
     void confirm(Replication replication) {
         long confirmedRound = replication.confirmedRound();
+        pipeline.confirmed(confirmedRound);
         while (!waiting.isEmpty() && waiting.peekFirst().round <= confirmedRound) {
             WaitingRead read = waiting.removeFirst();
             if (read.follower == null) {
                 hasConfirmed = true;
                 server.outbox.confirmed(read.requestId, read.index);
             } else {
-                server.outbox.send(new Message.ReadIndexResponse(
-                        server.self, read.follower, server.term(), read.requestId, read.index));
+                respond(read.follower, read.requestId, read.index);
             }
         }
+    }
+
+    private void respond(NodeId follower, long requestId, long index) {
+        server.outbox.send(new Message.ReadIndexResponse(server.self, follower, server.term(), requestId, index));
     }
 
     /** Whether reads of this server's clients were confirmed by a majority's echoes since the last call. */
@@ -105,7 +125,7 @@ final class ReadIndexQueue {
         }
         waiting.clear();
         withoutRound = 0;
-        lastRound = 0;
+        pipeline.clear();
         hasConfirmed = false;
     }
 

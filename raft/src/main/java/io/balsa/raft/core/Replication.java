@@ -167,6 +167,14 @@ final class Replication {
         }
     }
 
+    /** Sends a follower its pending commit notice now, because a read is about to wait for it there. */
+    void announceCommit(NodeId peer) {
+        Progress progress = followers.get(peer);
+        if (progress != null && progress.lacksNotice(server.log.lastIndex())) {
+            send(peer, progress, List.of());
+        }
+    }
+
     /** See {@link RaftCore#setAwaitsCommits}. */
     void setAwaitsCommits(NodeId peer, boolean awaits) {
         Progress progress = followers.get(peer);

@@ -23,6 +23,9 @@ final class ServerState {
     /** See {@link RaftCore#delayCommitNotices}. */
     long noticeDelayMillis = RaftCore.MIN_NOTICE_DELAY_MILLIS;
 
+    /** See {@link RaftCore#overlapReads}. */
+    boolean overlapsReads = true;
+
     private long term;
     private Optional<NodeId> votedFor;
     private Role role = Role.FOLLOWER;

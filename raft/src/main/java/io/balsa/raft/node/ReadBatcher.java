@@ -19,6 +19,9 @@ import org.agrona.collections.MutableLong;
 final class ReadBatcher {
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** With more unconfirmed reads, throughput counts: overlapping rounds would split them into ever smaller batches. */
+    private static final int MAX_READS_TO_OVERLAP = 64;
+
     private final RaftCore core;
     private final Applier applier;
     private final MutableLong lastRequestId;
@@ -29,6 +32,7 @@ final class ReadBatcher {
     /** The next batch of reads that need only the leader's lease. */
     private List<ReadRequest> waitingByLease = new ArrayList<>();
 
+    private int unconfirmed;
     private long sweptNanos;
 
     /**
@@ -40,10 +44,12 @@ final class ReadBatcher {
         this.applier = applier;
         this.lastRequestId = lastRequestId;
         this.sweptNanos = nowNanos;
+        core.offsetReadRequests(nowNanos);
     }
 
     void add(ReadRequest read) {
         (read.isByLease() ? waitingByLease : waiting).add(read);
+        unconfirmed++;
     }
 
     /**
@@ -52,6 +58,7 @@ final class ReadBatcher {
      * @param tick tells the core the time
      */
     void ask(Runnable tick) {
+        core.overlapReads(unconfirmed <= MAX_READS_TO_OVERLAP);
         if (!waitingByLease.isEmpty()) {
             long requestId = handOver(waitingByLease);
             waitingByLease = new ArrayList<>(waitingByLease.size());
@@ -76,6 +83,7 @@ final class ReadBatcher {
     void confirmed(Ready.ConfirmedRead read) {
         List<ReadRequest> together = handedOver.remove(read.requestId());
         if (together != null) {
+            unconfirmed -= together.size();
             applier.serve(read.index(), together);
         }
     }
@@ -84,6 +92,7 @@ final class ReadBatcher {
     void refused(long requestId, Supplier<ClientResponse> response) {
         List<ReadRequest> together = handedOver.remove(requestId);
         if (together != null) {
+            unconfirmed -= together.size();
             ClientResponse same = response.get();
             together.forEach(read -> read.answer(same));
         }
@@ -109,10 +118,11 @@ final class ReadBatcher {
         }
     }
 
-    private static boolean endIfOverdue(ReadRequest read, long nowNanos) {
+    private boolean endIfOverdue(ReadRequest read, long nowNanos) {
         if (read.remainingNanos(nowNanos) > 0) {
             return false;
         }
+        unconfirmed--;
         read.answer(new ClientResponse.ReadTimedOut());
         return true;
     }

@@ -15,6 +15,8 @@ final class SimulatedNetwork {
     private final long[][] cloggedUntilNanos;
     private int lossPerMille;
     private int replayPerMille;
+    private boolean hasJitter = true;
+    private long messages;
     private long lost;
     private long replayed;
 
@@ -30,6 +32,7 @@ final class SimulatedNetwork {
 
     /** Carries a message between servers, or loses it. */
     void sendMessage(int from, int to, Runnable delivery) {
+        messages++;
         if (cut[from][to] || random.nextInt(1000) < lossPerMille) {
             lost++;
             return;
@@ -56,7 +59,12 @@ final class SimulatedNetwork {
             delay *= 10;
         }
         long clogged = cloggedUntilNanos[from][to] - world.nowNanos();
-        return clogged > 0 ? clogged + random.nextLong(1_000_000) : delay;
+        return clogged > 0 ? clogged + random.nextLong(1_000_000) : hasJitter ? delay : meanDelayNanos;
+    }
+
+    /** Gives each message the mean delay, so that time counts round trips. */
+    void removeJitter() {
+        hasJitter = false;
     }
 
     void cut(int from, int to) {
@@ -84,6 +92,11 @@ final class SimulatedNetwork {
                 mend(from, to);
             }
         }
+    }
+
+    /** How many messages the servers have sent each other. */
+    long messages() {
+        return messages;
     }
 
     long lost() {

@@ -99,6 +99,7 @@ public final class SimulatedIdleGroups {
                 groups.sleepThroughRecords();
                 groups.restartFollowersAndLoseTheLeader();
             }
+            groups.readOnASleepingFollower();
         } catch (InvariantBroken broken) {
             // The world has the violation.
         }
@@ -154,7 +155,7 @@ public final class SimulatedIdleGroups {
             checkClock(lagNanos, lostNanos, loss);
         }
         if (!old.process.isGone()) {
-            read(group, old);
+            CompletableFuture<?> unused = read(group, old);
         }
         if (loss == Loss.CRASH) {
             settle();
@@ -193,6 +194,26 @@ public final class SimulatedIdleGroups {
         world.demand(SETTLING, () -> leader(GROUP_WITH_DEADLINE, old).isPresent(), "no leader was elected");
         write(GROUP_WITH_DEADLINE, old);
         checkClock(lagNanos, lostNanos, Loss.CRASH);
+    }
+
+    /** The first read finds the whole group asleep. Before the second, the follower sleeps through a write. */
+    private void readOnASleepingFollower() {
+        hosts.values().forEach(Host::start);
+        String group = GROUPS.get(0);
+        for (boolean missesAWrite : List.of(false, true)) {
+            settle();
+            Replica follower = replicas(group)
+                    .filter(replica -> replica.role == Role.FOLLOWER)
+                    .findFirst()
+                    .orElseThrow();
+            if (missesAWrite) {
+                follower.process.host.isCutOff = true;
+                write(group, null);
+                follower.process.host.isCutOff = false;
+            }
+            CompletableFuture<Boolean> served = read(group, follower);
+            world.demand(Duration.ofSeconds(1), () -> served.getNow(false), "a sleeping follower served no read");
+        }
     }
 
     private void checkClock(long formerLagNanos, long lostNanos, Loss loss) {
@@ -250,16 +271,18 @@ public final class SimulatedIdleGroups {
         }
     }
 
-    private void read(String group, Replica replica) {
+    /** Completes with whether the read was served. */
+    private CompletableFuture<Boolean> read(String group, Replica replica) {
         long known = acknowledged.getOrDefault(group, 0L);
         ReadConsistency consistency = random.nextBoolean() ? ReadConsistency.LEASE : ReadConsistency.LINEARIZABLE;
-        CompletableFuture<?> unused = replica.node
+        return replica.node
                 .submit(new ClientRequest.Read(consistency, 0, new byte[0], 10_000))
-                .thenAccept(response -> {
+                .thenApply(response -> {
                     if (response instanceof ClientResponse.Answer read
                             && CounterMachine.number(read.answer()) < known) {
-                        throw world.fail("stale-read", "a deposed leader of group " + group + " has served a read");
+                        throw world.fail("stale-read", "a replica of group " + group + " has served an outdated read");
                     }
+                    return response instanceof ClientResponse.Answer;
                 });
     }
 

@@ -8,6 +8,7 @@ import io.balsa.simulation.SimulatedGroups;
 import io.balsa.simulation.SimulatedGrowth;
 import io.balsa.simulation.SimulatedIdleGroups;
 import io.balsa.simulation.SimulatedPartitions;
+import io.balsa.simulation.SimulatedReads;
 import io.balsa.simulation.SimulatedRestores;
 import io.balsa.simulation.SimulatedRollouts;
 import io.balsa.simulation.SimulatedRosters;
@@ -39,6 +40,7 @@ final class BugSearch {
         simulation = seed -> switch (scenario) {
             case CLUSTER -> Simulator.run(seed, options);
             case DEADLINES -> SimulatedDeadlines.run(seed);
+            case READS -> SimulatedReads.run(seed);
             case RESTORES -> SimulatedRestores.run(seed);
             case STORES -> SimulatedStores.run(seed, faults);
             case PARTITIONS -> SimulatedPartitions.run(seed);

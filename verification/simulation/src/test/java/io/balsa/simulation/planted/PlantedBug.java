@@ -36,6 +36,7 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
     enum Scenario {
         CLUSTER,
         DEADLINES,
+        READS,
         STORES,
         PARTITIONS,
         GROUPS,
@@ -52,6 +53,9 @@ public record PlantedBug(String name, List<Integer> cases, String rule, List<Edi
     Scenario scenario() {
         if (name.startsWith("quiet cluster ")) {
             return Scenario.DEADLINES;
+        }
+        if (name.startsWith("read index ")) {
+            return Scenario.READS;
         }
         if (name.startsWith("store ")) {
             return Scenario.STORES;

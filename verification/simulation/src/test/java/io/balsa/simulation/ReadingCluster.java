@@ -1,0 +1,90 @@
+package io.balsa.simulation;
+
+import io.balsa.raft.core.MembershipChange;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.port.ClientRequest;
+import io.balsa.raft.port.ReadConsistency;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Simulated voters and a learner that replicate a counter, for callers that run on the members themselves. */
+final class ReadingCluster {
+    static final long MILLI = 1_000_000;
+    static final ClientRequest WRITE = new ClientRequest.Propose(new byte[1]);
+
+    final World world;
+    final Cluster cluster;
+
+    ReadingCluster(long seed, int voters, long delayNanos, long syncNanos, int replayPerMille) {
+        world = new World(seed, new Trace(0, Optional.empty()));
+        cluster = new Cluster(
+                world,
+                SimulationOptions.builder().stateMachine(CounterMachine::new).build(),
+                new FaultPlan(
+                        voters,
+                        1,
+                        0,
+                        Set.of(),
+                        delayNanos,
+                        0,
+                        replayPerMille,
+                        MILLI,
+                        0,
+                        0,
+                        syncNanos,
+                        100_000,
+                        10,
+                        1 << 20,
+                        false));
+    }
+
+    static ClientRequest read(ReadConsistency consistency) {
+        return new ClientRequest.Read(consistency, 0, new byte[0], 1_000);
+    }
+
+    static void submit(SimulatedNode node, ClientRequest request) {
+        CompletableFuture<?> unused = node.submit(request);
+    }
+
+    void start() {
+        cluster.nodes().forEach(SimulatedNode::start);
+        pass(5_000);
+        cluster.install(Optional.empty()).start();
+        submit(
+                leader(),
+                new ClientRequest.ChangeMembership(
+                        new MembershipChange.AddLearner(learner().id(), "")));
+        pass(2_000);
+    }
+
+    SimulatedNode leader() {
+        return cluster.nodes().stream()
+                .filter(node -> node.status().orElseThrow().role() == Role.LEADER)
+                .findFirst()
+                .orElseThrow(() -> world.fail("liveness", "no server leads"));
+    }
+
+    SimulatedNode learner() {
+        return cluster.nodes().get(cluster.firstVoters().size());
+    }
+
+    /** The initial voters but the leader. */
+    List<SimulatedNode> followers() {
+        return cluster.firstVoters().stream()
+                .map(cluster::node)
+                .filter(node -> node != leader())
+                .toList();
+    }
+
+    void pass(long millis) {
+        world.runUntil(world.nowNanos() + millis * MILLI);
+    }
+
+    void await(BooleanSupplier condition, String otherwise) {
+        world.demand(Duration.ofSeconds(20), condition, otherwise);
+    }
+}

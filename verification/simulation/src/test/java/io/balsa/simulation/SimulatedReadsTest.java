@@ -1,0 +1,21 @@
+package io.balsa.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Simulated reads beside a deposed leader. */
+@Tag("slow")
+class SimulatedReadsTest {
+    private static final long SEEDS = Long.getLong("balsa.simulation.readSeeds", 48);
+
+    @Test
+    void noMemberServesAStaleRead() {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            SimulationResult result = SimulatedReads.run(seed);
+            assertThat(result.violation()).as("seed %d", seed).isEmpty();
+            assertThat(result.operations()).isPositive();
+        }
+    }
+}

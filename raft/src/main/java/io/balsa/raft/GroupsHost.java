@@ -21,6 +21,7 @@ import io.balsa.raft.catalog.HostsView;
 import io.balsa.raft.catalog.Incarnation;
 import io.balsa.raft.catalog.ReplicaService;
 import io.balsa.raft.catalog.Restore;
+import io.balsa.raft.client.Uninterrupted;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.LogEntry;
 import io.balsa.raft.core.NodeId;
@@ -46,6 +47,7 @@ import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StorageException;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.storage.DataDirectory;
+import io.balsa.raft.storage.DiskMachine;
 import io.balsa.raft.storage.GroupFiles;
 import io.balsa.raft.storage.GroupLayout;
 import io.balsa.raft.storage.KnownMembersFile;
@@ -222,7 +224,8 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     static GroupsHost open(RaftGroups.Builder description, Map<NodeId, HostAndPort> members) {
         GroupsHost host;
         try {
-            host = OpenParts.create("node " + description.id, parts -> new GroupsHost(description, members, parts));
+            host = Uninterrupted.call(() ->
+                    OpenParts.create("node " + description.id, parts -> new GroupsHost(description, members, parts)));
         } catch (RuntimeException failure) {
             throw description
                     .settings
@@ -503,7 +506,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
 
     <M> RaftGroup<M> start(String group, Supplier<Replica<M>> newReplica) {
         checkName(group);
-        return start(group, newReplica.get(), UnaryOperator.identity(), started -> {});
+        return Uninterrupted.call(() -> start(group, newReplica.get(), UnaryOperator.identity(), started -> {}));
     }
 
     private <M> RaftGroup<M> start(
@@ -600,6 +603,10 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
         onStart.accept(started);
         if (entry.incarnation().keepsReplaced()) {
             driver.replaced.ifPresent(kept -> assembly.whenServed(() -> kept.markServed(group)));
+            if (replica.machine() instanceof DiskMachine<?> disk) {
+                driver.replaced.ifPresent(kept -> disk.takeSpaceFrom(
+                        kept.spareOf(group, () -> node.leader().isPresent())));
+            }
         }
         failures.remove(group);
         member.start.complete(Optional.of(
@@ -707,7 +714,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
     }
 
     private void end(String group, Member member) {
-        member.parts.close();
+        RaftGroup.closeUninterrupted(member.parts::close);
         // Only now may the group start again: until here its directory was locked.
         groups.remove(group, member);
     }
@@ -718,12 +725,7 @@ final class GroupsHost implements HostRestores.Trial, AutoCloseable {
                 Executors.newFixedThreadPool(threads, DaemonThreads.named("balsa-replicas-" + description.id));
         those.forEach(group -> pool.execute(() -> action.accept(group)));
         pool.shutdown();
-        try {
-            return pool.awaitTermination(seconds, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return Uninterrupted.awaitTermination(pool, TimeUnit.SECONDS.toNanos(seconds));
     }
 
     /** Ends all groups at the same time, because each leader waits for its successor. */

@@ -491,4 +491,36 @@ class HostCommandsTest {
         balsa("health --wait 1m").succeeded();
         balsa("health --wait 1m --group a").succeeded();
     }
+
+    @ParameterizedTest
+    @CsvSource({"n1", "n2", "n3"})
+    @Tag("full")
+    void eachCommandWorksAfterItsOppositeAndIsRepeatable(String asked) {
+        String addN3 = "member add n3 " + address("n3") + " --group=a";
+        for (String row : List.of(
+                "leader transfer --to=n1 --group=a -> n1 n2 n3",
+                "member remove n3 --group=a -> n1 n2",
+                addN3 + " -> n1 n2 n3",
+                "member promote n3 --group=a -> n1 n2 n3",
+                "member remove n3 --group=a -> n1 n2",
+                "host drain n3 -> n1 n2",
+                "host add n3 " + address("n3") + " -> n1 n2",
+                addN3 + " -> n1 n2 n3",
+                "host remove n3 -> n1 n2",
+                "host add n3 " + address("n3") + " -> n1 n2",
+                addN3 + " -> n1 n2 n3",
+                "member replace n2 n3 --group=a -> n1 n3",
+                "host replace n3 --with=n2 -> n1 n2")) {
+            String[] cells = row.split(" -> ", -1);
+            for (int round = 0; round < 2; round++) {
+                balsa(cells[0], "node", address(asked)).succeeded();
+                RaftGroup<Count> group = hosts.get("n1").group("a", Count.class).orElseThrow();
+                assertThat(group.read(count -> count.value).join()).isOne();
+                assertThat(group.status().configuration().members())
+                        .as(row)
+                        .map(id -> id.name())
+                        .containsExactly(cells[1].split(" ", -1));
+            }
+        }
+    }
 }

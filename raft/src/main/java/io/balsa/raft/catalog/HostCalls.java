@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +28,9 @@ public final class HostCalls {
 
     /** Each one is a sync, with the lock held. */
     private static final int MAX_MOVES_PER_TICK = 16;
+
+    /** How many groups a call asks for their members at once. */
+    private static final int MAX_CHECKS = 512;
 
     private static final int MAX_NAMED_GROUPS = 10;
 
@@ -68,6 +73,7 @@ public final class HostCalls {
         final String what;
         final CompletableFuture<Void> result = new CompletableFuture<>();
         long ticksLeft = timeoutTicks;
+        long roundTrip;
         boolean hasBegun;
 
         /** What the call waits for. */
@@ -257,6 +263,7 @@ public final class HostCalls {
     private final class Evacuation extends Call {
         private final Optional<NodeId> successor;
         private final boolean removes;
+        private final Map<String, MembersCheck> checks = new HashMap<>();
 
         Evacuation(String verb, NodeId host, Optional<NodeId> successor, boolean removes, Progress progress) {
             super(verb, host, progress);
@@ -270,6 +277,7 @@ public final class HostCalls {
                     || !isKnown()
                     || !successor.map(this::isUp).orElse(true)
                     || !isSynced()
+                    || !(knowsMembers() || MembersCheck.isOverdue(ticksLeft, timeoutTicks))
                     || (removes && !leavesQuorum())) {
                 return false;
             }
@@ -294,6 +302,21 @@ public final class HostCalls {
             return require(catalog.hosts.hasAllNames(), NOT_SYNCED);
         }
 
+        /** Any group may have just added or removed a member there. */
+        private boolean knowsMembers() {
+            List<Name> lagging = catalog.names().stream()
+                    .filter(name -> !checkOf(name).poll(name))
+                    .limit(MAX_CHECKS)
+                    .toList();
+            return require(lagging.isEmpty(), "in " + describe(lagging) + ", " + MembersCheck.LAGS);
+        }
+
+        private MembersCheck checkOf(Name name) {
+            // A change on another host decides where a replica can go, but must not hold up a drain that has begun.
+            return checks.computeIfAbsent(
+                    name.group, any -> new MembersCheck(catalog, other -> !hasBegun || other.equals(host)));
+        }
+
         private boolean leavesQuorum() {
             Set<NodeId> others = catalog.hosts.agreeing();
             Set<NodeId> staying = catalog.roster().members();
@@ -307,6 +330,7 @@ public final class HostCalls {
         private Optional<NodeId> voter(Name name) {
             return name.known.membersOn(host).stream()
                     .filter(id -> name.known.members().isVoter(id) && !name.known.isMoving(id))
+                    .filter(id -> !checkOf(name).isDemoted(id))
                     .findFirst();
         }
 
@@ -347,7 +371,7 @@ public final class HostCalls {
                     .filter(name -> !targets(name).isEmpty())
                     .limit(MAX_MOVES_PER_TICK)
                     .forEach(this::move);
-            if (!await(catalog.namesOn(host))) {
+            if (!await(catalog.namesOn(host)) || !knowsMembers()) {
                 return false;
             }
             if (removes && entry().isMember() && leavesQuorum()) {
@@ -384,7 +408,7 @@ public final class HostCalls {
         return start(new Call("list the groups on", catalog.self, (moved, total) -> {}) {
             @Override
             boolean begin() {
-                Set<NodeId> senders = catalog.hosts.senders();
+                Set<NodeId> senders = catalog.roundTrips.caughtUp(catalog.hosts.senders(), roundTrip);
                 // Earlier versions never report that, and neither do hosts with another group under one of the names.
                 boolean hadTime =
                         ticksLeft <= 1 && HostsView.of(catalog).whyIncomplete().isEmpty();
@@ -429,6 +453,7 @@ public final class HostCalls {
                         new BusyException(MAX_CALLS + " calls that change hosts are in flight"));
             }
             catalog.hosts.forgetReports();
+            call.roundTrip = catalog.roundTrips.begin();
             calls.add(call);
             return call.result;
         }

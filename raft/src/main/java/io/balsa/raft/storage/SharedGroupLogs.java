@@ -205,7 +205,9 @@ public final class SharedGroupLogs implements GroupLogs, AutoCloseable {
                             + " member from that group, and add it again; with a RaftHost, first call SharedGroupLogs.remove");
         }
         // A log that was just opened must be durable, since the node counts its entries as stored.
-        journal.sync(state.lastAt());
+        if (journal.durableIndex() < state.lastAt()) {
+            GroupLog.shielded(() -> journal.sync(state.lastAt()));
+        }
         return new GroupLog(this, state);
     }
 

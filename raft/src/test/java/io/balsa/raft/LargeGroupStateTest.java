@@ -97,7 +97,7 @@ class LargeGroupStateTest extends GroupFixture {
     private void run(String scenario) throws Exception {
         // Only the optimizing compiler uses the CPU's AES instructions.
         ChildJvm.Ended ended = ChildJvm.run(
-                List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4"),
+                List.of("-Xmx80m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4"),
                 LargeGroupStateTest.class,
                 scenario,
                 data.toString());

@@ -10,8 +10,8 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A snapshot never harms its state, and one that fails is a warning. */
+@Tag("slow")
 class SnapshotSafetyTest extends GroupFixture {
     private static final byte[] COMMAND = {1};
 
@@ -112,11 +113,9 @@ class SnapshotSafetyTest extends GroupFixture {
         AtomicLong shared = new AtomicLong();
         RaftGroup<?> group = start(kind, () -> shared);
         get(group.propose(COMMAND));
-        // Gives a command the chance to overlap the trial.
-        inRead = () -> group.propose(COMMAND)
-                .copy()
-                .completeOnTimeout(null, 100, TimeUnit.MILLISECONDS)
-                .join();
+        inRead = () -> assertThat(group.propose(COMMAND))
+                .as("a command beside the trial")
+                .failsWithin(Duration.ofMillis(100));
         get(group.snapshotNow());
 
         assertThat(get(group.propose(COMMAND))).containsExactly(3);
@@ -189,7 +188,6 @@ class SnapshotSafetyTest extends GroupFixture {
     }
 
     @Test
-    @Tag("slow")
     @Tag("full")
     void theWarningEndsWithTheNextSnapshot() throws Exception {
         inWrite = () -> {

@@ -164,6 +164,10 @@ final class NodeTrio implements AutoCloseable {
         return kind == Kind.COORDINATION ? node(i).clientAddress() : addresses.get(name(i));
     }
 
+    RaftGroups host(int i) {
+        return (RaftGroups) members.get(i);
+    }
+
     CoordinationNode node(int i) {
         return (CoordinationNode) members.get(i);
     }

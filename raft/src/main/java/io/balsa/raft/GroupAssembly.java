@@ -198,6 +198,7 @@ final class GroupAssembly<M> {
                 facts,
                 calls,
                 reads,
+                replica,
                 leaders,
                 peers.versions(),
                 timeout -> verifier.verify(timeout, port.executor()),

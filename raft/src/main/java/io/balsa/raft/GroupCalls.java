@@ -1,11 +1,13 @@
 package io.balsa.raft;
 
+import io.balsa.raft.client.Durations;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.engine.MemberChanges;
 import io.balsa.raft.core.MembershipChange;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.network.ServiceConnectionLimits;
+import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
@@ -76,6 +78,14 @@ final class GroupCalls implements AutoCloseable {
         return rejection.isPresent()
                 ? CompletableFuture.failedFuture(new NotAppliedException(rejection.get()))
                 : session.read(consistency, query, timeout);
+    }
+
+    /** See {@link RaftGroup#readShared}. The session need not note what it sees, since this member's state never goes back. */
+    <R> R readShared(RaftNode node, ReadConsistency consistency, Duration timeout, Supplier<R> query) {
+        return node.readShared(
+                consistency, session.minIndex(consistency), Durations.toNanos(timeout), query, reason -> {
+                    throw new NotAppliedException("the read was not served: " + reason);
+                });
     }
 
     /** Changes the members. The future completes when the change is in effect. */

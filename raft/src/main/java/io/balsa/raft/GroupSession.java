@@ -33,7 +33,7 @@ final class GroupSession {
     }
 
     CompletableFuture<byte[]> read(ReadConsistency consistency, byte[] query, Duration timeout) {
-        long minIndex = consistency == ReadConsistency.SESSION ? seenIndex.get() : 0;
+        long minIndex = minIndex(consistency);
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         CompletableFuture<?> unused = reads.read(consistency, minIndex, query, timeout)
                 .whenComplete((answer, failure) -> {
@@ -43,6 +43,11 @@ final class GroupSession {
                     Futures.complete(result, failure == null ? answer.answer() : null, failure);
                 });
         return result;
+    }
+
+    /** The index that a read must see because of earlier calls. */
+    long minIndex(ReadConsistency consistency) {
+        return consistency == ReadConsistency.SESSION ? seenIndex.get() : 0;
     }
 
     private void seen(long index) {

@@ -66,6 +66,7 @@ public final class RaftGroup<M> implements AutoCloseable {
     private final GroupFacts facts;
     private final GroupCalls calls;
     private final FunctionReads<M> reads;
+    private final Replica<M> replica;
     private final LeaderListeners leaders;
     private final ApplicationVersions versions;
     private final Function<Duration, CompletableFuture<Verification>> verifier;
@@ -79,6 +80,7 @@ public final class RaftGroup<M> implements AutoCloseable {
             GroupFacts facts,
             GroupCalls calls,
             FunctionReads<M> reads,
+            Replica<M> replica,
             LeaderListeners leaders,
             ApplicationVersions versions,
             Function<Duration, CompletableFuture<Verification>> verifier,
@@ -88,6 +90,7 @@ public final class RaftGroup<M> implements AutoCloseable {
         this.facts = facts;
         this.calls = calls;
         this.reads = reads;
+        this.replica = replica;
         this.leaders = leaders;
         this.versions = versions;
         this.verifier = verifier;
@@ -180,6 +183,35 @@ public final class RaftGroup<M> implements AutoCloseable {
             ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
         Objects.requireNonNull(query, "query");
         return reads.read(query, Durations.toNanos(timeout), bytes -> calls.read(consistency, bytes, timeout));
+    }
+
+    /** Reads the latest state with the request timeout; see {@link #readShared(ReadConsistency, Duration, Function)}. */
+    public <R> R readShared(Function<? super M, ? extends R> query) {
+        return readShared(ReadConsistency.LINEARIZABLE, query);
+    }
+
+    /** Reads the state with the request timeout; see {@link #readShared(ReadConsistency, Duration, Function)}. */
+    public <R> R readShared(ReadConsistency consistency, Function<? super M, ? extends R> query) {
+        return readShared(consistency, requestTimeout, query);
+    }
+
+    /**
+     * Runs a function once on this member's state, on the calling thread, as under a read lock: beside other calls of this method, and never
+     * beside a command. It blocks until the state is as recent as the consistency requires.
+     *
+     * <p><b>The function must tolerate other readers,</b> so it must write nothing, not even a cache or the access order of a {@code LinkedHashMap}.
+     * It must return values or copies. This member's commands wait for it, so it should be quick, and must not wait for this group.
+     *
+     * @param consistency as for {@link #read(ReadConsistency, Duration, Function)}
+     * @param timeout bounds the wait before the function runs. The wait for a running command gets at least 100 ms
+     * @return the function's result. What the function throws reaches the caller unwrapped, and harms nothing else
+     * @throws NotAppliedException after the timeout; if this member is closed, halted, removed or diverged; or if the thread is interrupted while it
+     *     waits, and then its interrupt status stays set
+     * @throws IllegalStateException if it would wait for its own thread, which is in a command or a read of this member
+     */
+    public <R> R readShared(ReadConsistency consistency, Duration timeout, Function<? super M, ? extends R> query) {
+        Objects.requireNonNull(query, "query");
+        return calls.readShared(node, consistency, timeout, () -> replica.read(query));
     }
 
     /**

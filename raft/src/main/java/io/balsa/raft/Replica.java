@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.port.DiskState;
 import io.balsa.raft.port.StateMachine;
@@ -11,7 +12,9 @@ import io.balsa.raft.storage.StateKind;
 import io.balsa.raft.verify.StoreDigest;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -56,6 +59,18 @@ record Replica<M>(
                 description.wayOut());
         return new Replica<>(
                 machine::store, machine, machine.sessions(), Optional.of(machine::readConcurrently), false);
+    }
+
+    /** Runs a function on the current state. A store stays open meanwhile. */
+    <R> R read(Function<? super M, ? extends R> query) {
+        if (store.isEmpty()) {
+            return query.apply(state.get());
+        }
+        AtomicReference<R> result = new AtomicReference<>();
+        if (!store.get().test(open -> result.setPlain(query.apply(open)))) {
+            throw new NotAppliedException("the read was not served: the store is closed; see health()");
+        }
+        return result.getPlain();
     }
 
     Replica<M> asLoaded() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.BusyException;
 import io.balsa.raft.client.NotAppliedException;
+import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Verifiable;
 import io.balsa.raft.port.Verification;
 import io.balsa.raft.storage.DivergenceFile;
@@ -130,6 +131,10 @@ class GroupVerificationTest extends GroupFixture {
                                 .problem()
                                 .contains("differs from the majority")
                         : Files.notExists(divergenceFile(member))));
+        for (ReadConsistency consistency : ReadConsistency.values()) {
+            assertThatThrownBy(() -> leader.readShared(consistency, store -> store.words.size()))
+                    .hasMessageContaining("differs from the majority");
+        }
     }
 
     private Path divergenceFile(RaftGroup<?> member) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The calls of a member's state and other application code that have not returned. The watchdog ages them, so a call reads no clock, and a pause of
@@ -26,10 +27,11 @@ public final class Activities {
         /** Whether the member's commands wait for it. */
         final boolean blocksCommands;
 
-        final Thread thread = Thread.currentThread();
+        final Supplier<String> threadName;
         private final long beganNanos = nowNanos;
 
-        private Call(Part part, boolean blocksCommands) {
+        private Call(Part part, boolean blocksCommands, Supplier<String> threadName) {
+            this.threadName = threadName;
             this.part = part;
             this.blocksCommands = blocksCommands;
         }
@@ -49,8 +51,13 @@ public final class Activities {
     }
 
     /** Notes a call that the current thread begins, and whether the member's commands wait for it. */
-    public synchronized Call begin(Part part, boolean blocksCommands) {
-        Call call = new Call(part, blocksCommands);
+    public Call begin(Part part, boolean blocksCommands) {
+        return begin(part, blocksCommands, Thread.currentThread()::getName);
+    }
+
+    /** Notes a call that runs on another thread. */
+    public synchronized Call begin(Part part, boolean blocksCommands, Supplier<String> threadName) {
+        Call call = new Call(part, blocksCommands, threadName);
         calls.add(call);
         onBegin.run();
         return call;

@@ -396,7 +396,7 @@ public final class Vitals {
                 self,
                 call.blocksCommands,
                 "has been " + call.part.activity() + " for " + inWords(call.nanos())
-                        + ": if that is unexpected, look at" + " its thread " + call.thread.getName()
+                        + ": if that is unexpected, look at" + " its thread " + call.threadName.get()
                         + " in a thread dump, or restart the node");
     }
 

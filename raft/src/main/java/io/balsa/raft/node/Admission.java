@@ -213,6 +213,11 @@ final class Admission {
             if (applier.tryServe(read)) {
                 return;
             }
+            if (applier.hasOwnThread()) {
+                // The driver would only name the same index, at the cost of another thread switch.
+                applier.serve(read);
+                return;
+            }
         }
         leader.accept(read);
     }

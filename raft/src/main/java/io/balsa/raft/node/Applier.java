@@ -80,6 +80,11 @@ final class Applier implements Task {
     /** Guards the state machine and the fields below that are not thread-safe. */
     private final StateMachineGate gate = new StateMachineGate();
 
+    private final SharedReaders readers;
+
+    /** Reports the shared readers for which work waits; null if there are none. */
+    private Activities.Call draining;
+
     private final AppliedState state;
     private final StateReads reads;
     private final Activities activities;
@@ -132,6 +137,7 @@ final class Applier implements Task {
         this.clock = clock;
         this.wakeup = wakeup;
         this.driver = driver;
+        this.readers = new SharedReaders(wakeup::signal);
         this.activities = hosted == null ? new Activities() : hosted.activities();
         this.reads = new StateReads(stateMachine, clock, this::lastApplied, activities);
         this.state = new AppliedState(stateMachine, appliedIndex, snapshots, proposals, reads, clock, activities);
@@ -201,7 +207,7 @@ final class Applier implements Task {
      * @param batch must not change any more
      */
     void serve(long atIndex, List<ReadRequest> batch) {
-        if (allowsConcurrentReads && atIndex <= state.lastApplied()) {
+        if (atIndex <= state.lastApplied() && (allowsConcurrentReads || areBarriers(batch))) {
             Request.answerAll(
                     batch, Collections.nCopies(batch.size(), new ClientResponse.Answer(state.lastApplied(), EMPTY)));
             return;
@@ -213,21 +219,41 @@ final class Applier implements Task {
         wakeup.signal();
     }
 
+    private static boolean areBarriers(List<ReadRequest> batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            if (!batch.get(i).isBarrier()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether reads of an application's state always run on a thread of that state. */
+    boolean hasOwnThread() {
+        return hosted != null && !hosted.isQuick();
+    }
+
+    SharedReaders readers() {
+        return readers;
+    }
+
     /**
      * Serves a read on the calling thread, if its index is applied and the state machine is free. For a read that no other thread knows yet.
      *
      * @return false if it was not served
      */
     boolean tryServe(ReadRequest read) {
-        if (hosted != null && !hosted.isQuick()) {
+        if (hasOwnThread()) {
             return false;
         }
         if (read.atIndex() > state.lastApplied() || !gate.tryEnter()) {
             return false;
         }
         boolean isParked = false;
+        boolean isAlone = false;
         try {
-            if (hasEnded || state.isStopping()) {
+            isAlone = !hasEnded && !state.isStopping() && readers.tryExclude();
+            if (!isAlone) {
                 return false;
             }
             isParked = !reads.serveNow(read);
@@ -236,6 +262,9 @@ final class Applier implements Task {
             read.abandon("its query failed: " + failure);
             throw failure;
         } finally {
+            if (isAlone) {
+                readers.admit();
+            }
             countWaitingReads();
             boolean isAwaited = gate.leave();
             if (isAwaited || isParked) {
@@ -275,6 +304,7 @@ final class Applier implements Task {
     /** Ends the current turn after the entry that is being applied, since the node stops. From any thread. */
     void stop() {
         state.stop();
+        readers.close();
     }
 
     boolean isStopping() {
@@ -334,15 +364,46 @@ final class Applier implements Task {
         }
         boolean hasFailed = true;
         try {
-            int work = doWorkInside();
+            int work = excludeReaders() ? doWorkInside() : 0;
             hasFailed = false;
             return work;
         } finally {
             // After a failure the state may be half changed.
             hasEnded |= hasFailed;
+            if (hasFailed) {
+                readers.close();
+            } else if (readers.isExcludedByCurrentThread()) {
+                readers.admit();
+            }
             countWaitingReads();
             gate.leave();
         }
+    }
+
+    /** Returns false if there is no work for which shared readers need to wait, or if the last of them will signal this task. */
+    private boolean excludeReaders() {
+        if (readers.wasEverEntered() && !readers.isDraining() && !hasWork()) {
+            return false;
+        }
+        if (readers.excludeOrDrain()) {
+            endDraining();
+            return true;
+        }
+        if (draining == null) {
+            draining = activities.begin(Part.READ, true, readers::threadName);
+        }
+        return false;
+    }
+
+    private void endDraining() {
+        if (draining != null) {
+            draining.end();
+            draining = null;
+        }
+    }
+
+    private boolean hasWork() {
+        return !queue.isEmpty() || !unapplied.isEmpty() || snapshots.isDue() || reads.hasWork();
     }
 
     private int doWorkInside() {
@@ -413,7 +474,7 @@ final class Applier implements Task {
 
     @Override
     public long idleNanos() {
-        if (!gate.enterOrComeNext()) {
+        if (readers.isDraining() || !gate.enterOrComeNext()) {
             // The reader that has the state machine signals this task when it is done.
             return Long.MAX_VALUE;
         }
@@ -447,7 +508,12 @@ final class Applier implements Task {
         }
         hasEnded = true;
         try {
-            reads.abandonAll();
+            endDraining();
+            // This thread may serve other groups, so it does not wait for shared readers. Admission answers the clients
+            // anyway.
+            if (readers.excludeOrDrain()) {
+                reads.abandonAll();
+            }
         } finally {
             gate.leave();
         }

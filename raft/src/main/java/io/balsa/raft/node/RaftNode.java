@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
@@ -74,6 +75,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
     private final RaftDriver driver;
     private final MembershipWatch membership;
     private final HealthView health;
+    private final CallerReads callerReads;
     /** Requests of {@link #propose} and its like, until the application has heard of the answer. */
     private final RequestTable callbacks;
 
@@ -91,6 +93,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         this.driver = machinery.driver;
         this.membership = machinery.membership;
         this.health = new HealthView(this, description, life);
+        this.callerReads = new CallerReads(this, life, machinery);
         driver.health().listen(health::announce, machinery.health::diverged);
         RaftOptions options = description.options;
         this.callbacks = new RequestTable(
@@ -238,6 +241,23 @@ public final class RaftNode implements RaftService, AutoCloseable {
     public CompletableFuture<ClientResponse> read(
             ReadConsistency consistency, long minIndex, byte[] query, Duration timeout) {
         return onExecutor(query.length, new ClientRequest.Read(consistency, minIndex, query, timeout.toMillis()));
+    }
+
+    /**
+     * Runs a query on the calling thread, beside other such queries and never beside a call of the node to its state machine. Blocks until the
+     * state is as recent as the consistency requires. Internal; applications call {@code RaftGroup.readShared}.
+     *
+     * @param minIndex see {@link #read}
+     * @param timeoutNanos bounds the wait, not the query
+     * @param unserved is called instead of the query, with the reason
+     */
+    public <R> R readShared(
+            ReadConsistency consistency,
+            long minIndex,
+            long timeoutNanos,
+            Supplier<R> query,
+            Function<String, R> unserved) {
+        return callerReads.read(consistency, minIndex, timeoutNanos, query, unserved);
     }
 
     /**
@@ -457,7 +477,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
             stop("the node was closed");
             machinery.health.close();
             long millis = description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS;
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
             boolean ended = machinery.tasks.join(millis) && driver.hardStates().await(millis);
+            ended &= callerReads.awaitIdle(deadlineNanos);
             closeQuietly("transport", description.transport);
             if (ended) {
                 closeQuietly("log", description.log);

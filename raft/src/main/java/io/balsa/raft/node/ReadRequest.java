@@ -9,6 +9,9 @@ import java.util.function.BiConsumer;
 
 /** A client's read on its way through the node. The thread that has the {@link StateMachineGate} may change it. */
 final class ReadRequest extends Request {
+    /** The query of a read that only waits for its index. Once that is applied, it needs no turn of the applier. Compared by identity. */
+    static final byte[] BARRIER = new byte[0];
+
     private static final byte[] NO_QUERY = new byte[0];
 
     private final byte[] query;
@@ -65,7 +68,7 @@ final class ReadRequest extends Request {
      */
     void ask(StateMachine stateMachine, BiConsumer<ReadRequest, byte[]> answers, CompletableFuture<byte[]> reply) {
         // Compared by identity, since an application may send an empty query.
-        if (query == NO_QUERY) {
+        if (query == NO_QUERY || isBarrier()) {
             reply.complete(query);
         } else if (watcher != Watcher.NONE) {
             stateMachine.watch(query, answer -> answers.accept(this, answer), reply);
@@ -77,6 +80,10 @@ final class ReadRequest extends Request {
                 isRunning = false;
             }
         }
+    }
+
+    boolean isBarrier() {
+        return query == BARRIER;
     }
 
     /** Whether the state machine is working on it. */

@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A lock around the state machine on which no thread waits. The {@link Applier} owns it, and clients read on their own threads while the
  * applier sleeps. A reader that finds it taken uses the applier's queue instead. If the applier finds it taken, it is marked as next, so
  * that a stream of readers can't keep it out.
+ *
+ * <p>Its holder must also exclude the {@link SharedReaders} before it calls the state machine.
  */
 final class StateMachineGate {
     private static final int FREE = 0;

@@ -63,6 +63,11 @@ final class StateReads {
                 : Math.max(1, byDeadline.first().remainingNanos(clock.nanoTime()));
     }
 
+    /** Whether a turn without entries would serve or end a read. */
+    boolean hasWork() {
+        return backlog.size() > 0 || !replied.isEmpty() || idleNanos() == 1;
+    }
+
     void beginTurn() {
         backlog.beginTurn();
     }

@@ -35,6 +35,23 @@ class StateMachineGateTest {
         assertThat(gate.tryEnter()).isTrue();
     }
 
+    @Test
+    void aSharedReaderThatHasWaitedPrecedesTheNextCommand() {
+        SharedReaders readers = new SharedReaders(() -> {});
+        assertThat(readers.excludeOrDrain()).isTrue();
+        assertThat(readers.tryEnter()).isEqualTo(SharedReaders.NO_SLOT);
+        SharedReaders.Ticket ticket = readers.new Ticket();
+        readers.enqueue(ticket);
+        assertThat(ticket.isAdmitted()).isFalse();
+        readers.admit();
+
+        assertThat(readers.excludeOrDrain()).isFalse();
+        assertThat(ticket.isAdmitted()).isTrue();
+        ticket.leave();
+        assertThat(readers.tryExclude()).as("the applier is next").isFalse();
+        assertThat(readers.excludeOrDrain()).isTrue();
+    }
+
     /** Two readers never stop. The applier gets all of its turns nevertheless, and never two threads are inside. */
     @Test
     void readersKeepTheOwnerNeitherOutNorCompany() {

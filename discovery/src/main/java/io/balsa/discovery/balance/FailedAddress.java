@@ -30,14 +30,15 @@ record FailedAddress(List<String> hosts, String port) {
     /** As the JDK writes it on Unix and on Windows, and as Netty does. */
     private static final Pattern UNKNOWN_HOST = Pattern.compile("(?:^|['(])" + HOST + "(?:$|[:')])");
 
+    /** A registered {@code host:port}, with any scheme or none. */
+    private static final Pattern ENDPOINT = Pattern.compile("(?:\\w++://)?" + HOST + ":(\\d++)(?:/.*)?");
+
     /** The address in the message of this exception, without its causes. */
     static Optional<FailedAddress> in(Throwable failure) {
         String message = Objects.requireNonNullElse(failure.getMessage(), "");
-        Matcher url = URL.matcher(message);
-        if (url.find()) {
-            return of(
-                    Objects.requireNonNullElse(url.group(3), url.group(1).equals("https") ? "443" : "80"),
-                    url.group(2));
+        Optional<FailedAddress> url = urlIn(message);
+        if (url.isPresent()) {
+            return url;
         }
         Matcher socket = SOCKET.matcher(message);
         if (socket.find()) {
@@ -47,20 +48,38 @@ record FailedAddress(List<String> hosts, String port) {
         return failure instanceof UnknownHostException && host.find() ? of("", host.group(1)) : Optional.empty();
     }
 
+    private static Optional<FailedAddress> urlIn(String text) {
+        Matcher url = URL.matcher(text);
+        return url.find()
+                ? of(Objects.requireNonNullElse(url.group(3), url.group(1).equals("https") ? "443" : "80"), url.group(2))
+                : Optional.empty();
+    }
+
     private static Optional<FailedAddress> of(String port, String... hosts) {
         return Optional.of(
                 new FailedAddress(Stream.of(hosts).filter(Objects::nonNull).toList(), port));
     }
 
-    /** Whether an instance has registered this host and port, perhaps as metadata such as {@code management.port}. */
+    /** Whether an instance has registered this host and port, perhaps as metadata such as {@code management.port} or a URL. */
     boolean belongsTo(ServiceInstance instance) {
         List<String> registered = Stream.concat(
                         Stream.of(instance.address(), Integer.toString(instance.port())),
                         instance.metadata().values().stream())
-                .map(FailedAddress::normalize)
                 .toList();
-        return (port.isEmpty() || instance.port() == 0 || registered.contains(port))
-                && hosts.stream().map(FailedAddress::normalize).anyMatch(registered::contains);
+        return ((port.isEmpty() || instance.port() == 0 || registered.contains(port)) && hasHostIn(registered))
+                || registered.stream().anyMatch(this::isEndpoint);
+    }
+
+    private boolean isEndpoint(String registered) {
+        Matcher endpoint = ENDPOINT.matcher(registered);
+        return (endpoint.matches() ? of(endpoint.group(2), endpoint.group(1)) : urlIn(registered))
+                .filter(address -> (port.isEmpty() || port.equals(address.port)) && hasHostIn(address.hosts))
+                .isPresent();
+    }
+
+    private boolean hasHostIn(List<String> candidates) {
+        List<String> own = hosts.stream().map(FailedAddress::normalize).toList();
+        return candidates.stream().map(FailedAddress::normalize).anyMatch(own::contains);
     }
 
     private static String normalize(String host) {

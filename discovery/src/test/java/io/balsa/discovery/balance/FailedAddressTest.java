@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.statemachine.session.ServiceInstance;
 import jakarta.ws.rs.ProcessingException;
 import jakarta.ws.rs.client.ResponseProcessingException;
@@ -12,7 +13,6 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -76,6 +76,25 @@ class FailedAddressTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "https://edge:8443/orders, edge, 8443",
+        "https://Edge, edge, 443",
+        "edge:9090, edge, 9090",
+        "grpc://edge:9090, edge, 9090",
+        "[fd00::1]:9090, [fd00:0:0:0:0:0:0:1], 9090"
+    })
+    void aRegisteredEndpointBelongsToTheInstance(String endpoint, String host, int port) {
+        Throwable own = new ConnectException("Connect to " + host + ":" + port + " failed");
+        Throwable otherPort = new ConnectException("Connect to " + host + ":81 failed");
+        Throwable otherHost = new ConnectException("Connect to orders:" + port + " failed");
+        assertThat(at("orders", 81).withMetadata(Map.of("endpoint", endpoint)))
+                .matches(instance -> CallFailures.isNotSentTo(instance, own))
+                .matches(instance -> !CallFailures.isNotSentTo(instance, otherPort))
+                .matches(instance -> !CallFailures.isNotSentTo(instance, otherHost));
+        assertThat(CallFailures.isNotSentTo(at(endpoint, port), own)).isTrue();
+    }
+
     @Test
     void theCauseCountsBeforeItsWrapper() {
         Throwable redirected = new ResourceAccessException(
@@ -122,11 +141,9 @@ class FailedAddressTest {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         HttpServer server = HttpServer.create(anyPort, 0);
         int port = server.getAddress().getPort();
-        try (Socket deaf = new Socket();
-                LoadBalancer balancer =
+        try (                LoadBalancer balancer =
                         LoadBalancer.among("orders", List.of(at("127.0.0.1", port)), LoadBalancerConfig.defaults())) {
-            deaf.bind(anyPort);
-            String dead = "http://127.0.0.1:" + deaf.getLocalPort();
+            String dead = "http://127.0.0.1:" + LocalPorts.free();
             AtomicInteger orders = new AtomicInteger();
             server.createContext("/", exchange -> {
                 exchange.getRequestBody().readAllBytes();

@@ -22,7 +22,7 @@ public final class LockLostException extends RuntimeException {
         /** The work of {@code withLockAsync} had not finished; see {@link LockLostException#whenFinished}. */
         RUNNING("; the work is still running, see whenFinished()"),
         /** It returned {@link LockLostException#result}. A retry would repeat it, unless an enclosing transaction is rolled back. */
-        RETURNED("; the work has returned, so a retry would repeat it"),
+        RETURNED("; the work has returned, so a retry would repeat it, unless its transaction is rolled back"),
         /** It threw the exception's cause. What it did before that is not undone. */
         FAILED("; the work has failed, and may be partly done"),
         /** Balsa did not run the work, as with {@link ThreadBoundLock}, or it was cancelled, which does not stop running code. */

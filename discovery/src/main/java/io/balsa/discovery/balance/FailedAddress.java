@@ -51,7 +51,9 @@ record FailedAddress(List<String> hosts, String port) {
     private static Optional<FailedAddress> urlIn(String text) {
         Matcher url = URL.matcher(text);
         return url.find()
-                ? of(Objects.requireNonNullElse(url.group(3), url.group(1).equals("https") ? "443" : "80"), url.group(2))
+                ? of(
+                        Objects.requireNonNullElse(url.group(3), url.group(1).equals("https") ? "443" : "80"),
+                        url.group(2))
                 : Optional.empty();
     }
 

@@ -141,8 +141,8 @@ class FailedAddressTest {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         HttpServer server = HttpServer.create(anyPort, 0);
         int port = server.getAddress().getPort();
-        try (                LoadBalancer balancer =
-                        LoadBalancer.among("orders", List.of(at("127.0.0.1", port)), LoadBalancerConfig.defaults())) {
+        try (LoadBalancer balancer =
+                LoadBalancer.among("orders", List.of(at("127.0.0.1", port)), LoadBalancerConfig.defaults())) {
             String dead = "http://127.0.0.1:" + LocalPorts.free();
             AtomicInteger orders = new AtomicInteger();
             server.createContext("/", exchange -> {

@@ -53,8 +53,9 @@ public interface DistributedLock extends AutoCloseable {
     }
 
     /**
-     * Like {@link #withLock(String, Duration, LockedWork)}, for one or more keys. They are acquired in sorted order, so two calls can't
-     * deadlock. If one is not free in time, the others are released.
+     * Like {@link #withLock(String, Duration, LockedWork)}, for one or more keys. It waits for them in sorted order, so two calls can't
+     * deadlock. If one is not free in time, the others are released. On a Balsa cluster, the keys after the first are requested together,
+     * unless the wait is zero.
      *
      * @param keys at least one; their order and duplicates don't matter
      */

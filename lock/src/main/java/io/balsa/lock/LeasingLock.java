@@ -10,6 +10,7 @@ import io.balsa.raft.logging.Log;
 import io.balsa.statemachine.session.UnicodeText;
 import java.lang.StackWalker.StackFrame;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -182,6 +183,57 @@ public final class LeasingLock implements DistributedLock {
         if (closed) {
             asked.cancel(false);
         }
+    }
+
+    /** Whether requests that are sent together are applied in order, and overtake no waiter. */
+    boolean acquiresInBatches() {
+        return backend instanceof NativeBackend;
+    }
+
+    /**
+     * Requests keys together, without waiting for any. Grants after the first miss are released, and don't count in the metrics. A failure is
+     * a miss too: the caller's own request for that key will report it. Cancelling the future releases all.
+     *
+     * @return the leases of the keys before the first miss; completed on a thread of the backend
+     */
+    CompletableFuture<List<LockLease>> acquireFreePrefix(List<String> keys, Duration ttl, boolean isBlocking) {
+        long beganNanos = timer.nanoTime();
+        List<Origin> origins = keys.stream().map(key -> leases.asks(key, isBlocking)).toList();
+        List<CompletableFuture<Optional<Holding>>> requests = keys.stream()
+                .map(key -> Futures.begin(() -> {
+                    check(key, ttl);
+                    return backend.acquire(key, ttl, Duration.ZERO);
+                }))
+                .toList();
+        waiting.addAll(requests);
+        CompletableFuture<List<LockLease>> result = new CompletableFuture<>();
+        result.whenComplete((prefix, failure) -> requests.forEach(request -> request.cancel(false)));
+        CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
+                .handle((all, miss) -> leasePrefix(requests, origins, beganNanos))
+                .whenComplete((prefix, failure) -> {
+                    Throwable cause = closed ? closedFailure() : failure;
+                    if (!Futures.complete(result, prefix, cause) || cause != null) {
+                        origins.forEach(Origin::release);
+                    }
+                });
+        return result;
+    }
+
+    private List<LockLease> leasePrefix(
+            List<CompletableFuture<Optional<Holding>>> requests, List<Origin> origins, long beganNanos) {
+        requests.forEach(waiting::remove);
+        List<LockLease> prefix = new ArrayList<>();
+        for (int i = 0; i < requests.size(); i++) {
+            Optional<Holding> holding = requests.get(i).exceptionally(miss -> Optional.empty()).join();
+            if (holding.isPresent() && prefix.size() == i) {
+                meter.begun();
+                count(holding, null, beganNanos);
+                prefix.add(lease(holding.get(), origins.get(i), Optional.empty()));
+            } else {
+                holding.ifPresent(((NativeBackend) backend)::releaseInBackground);
+            }
+        }
+        return prefix;
     }
 
     private static <T> void complete(CompletableFuture<T> result, T value, Throwable failure, Origin origin) {

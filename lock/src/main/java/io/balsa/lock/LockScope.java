@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The locks of one piece of work, renewed until the scope is closed. Applications call {@link DistributedLock#withLock}. This class is for
  * frameworks whose work does not fit in one call, such as a method whose lock must last until its caller's transaction commits.
  *
- * <p>All scopes acquire their keys in the natural order of strings, so no two of them wait for each other. Thread-safe.
+ * <p>A scope waits for a key only while it holds no later one in the natural order of strings, so no two scopes wait for each other. On a
+ * Balsa cluster it acquires the first key, and then requests the others together. Thread-safe.
  */
 // The backends retry a release that fails.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -33,6 +34,9 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     /** How long work has to stop before its locks are taken away. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Bounds the requests of one scope in flight, and the grants that a busy key wastes. */
+    private static final int MAX_BATCH_KEYS = 64;
 
     private final List<String> keys;
     private final LockTimes times;
@@ -46,6 +50,9 @@ public final class LockScope implements HeldLocks, AutoCloseable {
 
     /** Why this process takes the locks away from the work, or null. */
     private volatile String revocation;
+
+    /** Whether a batch has met a busy key. Further batches would mostly be released again. */
+    private volatile boolean isContended;
 
     LockScope(Collection<String> keys, LockTimes times) {
         this(keys, times, SystemClock.INSTANCE.nanoTime(), false);
@@ -94,8 +101,14 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     /** Returns false if a key was lost meanwhile. */
     private boolean acquireAll(DistributedLock locks) {
         try {
-            for (String key : keys) {
-                add(locks.acquire(key, times.ttl(), waitLeft()));
+            while (leases.size() < keys.size()) {
+                String key = keys.get(leases.size());
+                if (locks instanceof LeasingLock own && mayBatch(own)) {
+                    addBatch(LockFutures.joinOrCancel(
+                            own.acquireFreePrefix(nextBatch(), times.ttl(), true), "acquire lock '" + key + "'"));
+                } else {
+                    add(locks.acquire(key, times.ttl(), waitLeft()));
+                }
                 if (hasLostKey()) {
                     return false;
                 }
@@ -107,6 +120,23 @@ public final class LockScope implements HeldLocks, AutoCloseable {
             }
             return false;
         }
+    }
+
+    /**
+     * The first key goes alone, so that scopes with the same keys queue there and don't take each other's later ones. A scope that can't wait
+     * never batches: two of them could each get a key that the other needs, and both fail.
+     */
+    private boolean mayBatch(LeasingLock locks) {
+        return locks.acquiresInBatches() && !leases.isEmpty() && !isContended && nextBatch().size() > 1 && !waitLeft().isZero();
+    }
+
+    private List<String> nextBatch() {
+        return keys.subList(leases.size(), Math.min(keys.size(), leases.size() + MAX_BATCH_KEYS));
+    }
+
+    private void addBatch(List<LockLease> granted) {
+        isContended = granted.size() < nextBatch().size();
+        granted.forEach(this::add);
     }
 
     /** A session that expires loses the keys that it holds, and also fails its wait for the next one. */
@@ -153,6 +183,12 @@ public final class LockScope implements HeldLocks, AutoCloseable {
     CompletableFuture<Void> acquireAsync(DistributedLock locks, CompletableFuture<?> caller) {
         if (leases.size() == keys.size() || hasLostKey() || caller.isDone()) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (locks instanceof LeasingLock own && mayBatch(own)) {
+            CompletableFuture<List<LockLease>> batch = own.acquireFreePrefix(nextBatch(), times.ttl(), false);
+            caller.whenComplete((value, failure) -> batch.cancel(false));
+            return batch.thenAcceptAsync(this::addBatch, ApplicationThreads.shared())
+                    .thenCompose(added -> acquireAsync(locks, caller));
         }
         String key = keys.get(leases.size());
         CompletableFuture<Optional<LockLease>> request =

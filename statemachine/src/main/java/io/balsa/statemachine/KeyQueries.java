@@ -38,6 +38,7 @@ final class KeyQueries {
         history = table.history();
     }
 
+    /** Must modify nothing, not even lazily: embedded sessions call it on several threads at once. */
     Answer get(GetKey query) throws Refused {
         checks.name("the key", query.getKey());
         long revision = shownRevision(query.getAtRevision());

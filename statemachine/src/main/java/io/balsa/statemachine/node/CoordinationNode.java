@@ -254,6 +254,8 @@ public final class CoordinationNode implements AutoCloseable {
      * the request timeout. {@link SessionOptions.Builder#openTimeout} sets another time. With {@link
      * SessionOptions.Builder#openInBackground} it returns at once.
      *
+     * <p>This node serves the session's linearizable reads, also as a follower. While it lags, the leader does.
+     *
      * @throws io.balsa.raft.client.RequestException if no session could be opened in time; the message has the reason for
      *     each member that can't be reached
      * @throws IllegalStateException if this node is closed

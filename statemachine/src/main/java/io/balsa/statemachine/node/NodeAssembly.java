@@ -175,6 +175,9 @@ final class NodeAssembly {
                 transport::groupAddressBeside,
                 tls,
                 verified::isOutvoted);
+        if (forClients.equals(commands)) {
+            sessions.shareState(stateMachine);
+        }
         return new CoordinationNode(new Running(
                 clientAddress,
                 node,

@@ -8,7 +8,9 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.client.RequestException;
 import io.balsa.raft.client.ThreadTimer;
 import io.balsa.raft.client.Timer;
+import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.client.engine.MemberChanges;
+import io.balsa.raft.client.engine.SharedState;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.network.ClientPurpose;
 import io.balsa.raft.network.NettyRaftService;
@@ -18,6 +20,8 @@ import io.balsa.raft.network.Tls;
 import io.balsa.raft.node.RaftNode;
 import io.balsa.raft.port.NotReadyException;
 import io.balsa.raft.port.RaftService;
+import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.StateMachine;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.SessionState;
@@ -67,6 +71,7 @@ final class NodeSessions implements AutoCloseable {
     /** Null until its first use. Its client is among those of the sessions. */
     private MemberChanges memberChanges;
 
+    private Optional<SharedState> sharedState = Optional.empty();
     private boolean closed;
 
     private volatile boolean wasReady;
@@ -92,6 +97,20 @@ final class NodeSessions implements AutoCloseable {
         this.memberAddresses = memberAddresses;
         this.tls = tls;
         this.isDiverged = isDiverged;
+    }
+
+    /** Lets sessions read this state past the service. Only for a node whose service neither limits nor changes reads. */
+    synchronized void shareState(StateMachine state) {
+        sharedState = Optional.of(query -> node.readShared(
+                ReadConsistency.LOCAL,
+                0,
+                0,
+                () -> {
+                    CompletableFuture<byte[]> reply = new CompletableFuture<>();
+                    state.read(query, reply);
+                    return Optional.ofNullable(reply.getNow(null));
+                },
+                reason -> Optional.empty()));
     }
 
     /** See {@link CoordinationNode#awaitReady}. */
@@ -242,9 +261,10 @@ final class NodeSessions implements AutoCloseable {
                 .withRequestTimeoutMillis(options.requestTimeout().toMillis())
                 .forSessionTtlMillis(options.ttl().toMillis())
                 .withPurpose(ClientPurpose.MEMBER);
+        RaftService checked = check.apply(service);
         RaftClient client = RaftClient.builder()
                 .name(node.id().value())
-                .service(clientAddress, check.apply(service))
+                .service(clientAddress, checked)
                 .preferred(clientAddress)
                 .connector(address -> check.apply(memberAddresses
                         .apply(address)
@@ -254,6 +274,8 @@ final class NodeSessions implements AutoCloseable {
                 .executor(Runnable::run)
                 .tracing(options.tracing())
                 .build();
+        // A user's reads must pass the permission check.
+        Dispatcher.of(client).embedIn(clientAddress, checked.equals(service) ? sharedState : Optional.empty());
         sessions.put(client, Optional.empty());
         return client;
     }

@@ -91,6 +91,16 @@ public abstract class Call<T> extends ChargedCall {
                 : dispatcher.endpoints().candidatesForAnyRead(dispatcher.nanoTime());
     }
 
+    /** A server to try before the leader; null for none. Its silence says nothing about its use for other calls. */
+    String shortcut() {
+        return null;
+    }
+
+    /** Whether the call has a shortcut that has not failed or timed out. */
+    final boolean isOnShortcut() {
+        return failures == null && shortcut() != null;
+    }
+
     /** Whether the request should go to the leader. */
     boolean needsLeader() {
         return hasEffect();
@@ -202,7 +212,9 @@ public abstract class Call<T> extends ChargedCall {
         if (ended) {
             return;
         }
-        if (kind() != CallRoom.Kind.COMMAND
+        if (isOnShortcut()) {
+            attempt(shortcut());
+        } else if (kind() != CallRoom.Kind.COMMAND
                 || !needsLeader()
                 || !dispatcher.route().defers(this)) {
             attemptLeader();
@@ -472,14 +484,18 @@ public abstract class Call<T> extends ChargedCall {
         }
         String problem = linkProblem();
         String address = inFlightTo;
+        boolean wasOnShortcut = isOnShortcut();
+        long waitedNanos = attemptTimeoutNanos();
         failures()
                 .remember(
                         address,
-                        "no answer for " + inWords(attemptTimeoutNanos()) + (problem.isEmpty() ? "" : ": " + problem));
+                        "no answer for " + inWords(waitedNanos) + (problem.isEmpty() ? "" : ": " + problem));
         giveUpAttempt();
         if (!ended && !waitsForItsTurn()) {
+if (!wasOnShortcut) {
             dispatcher.endpoints().notLeader(address);
             dispatcher.endpoints().silent(address, dispatcher.nanoTime());
+}
             attemptNext();
         }
     }

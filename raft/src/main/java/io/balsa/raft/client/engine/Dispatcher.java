@@ -79,6 +79,11 @@ public final class Dispatcher {
     /** The run that is being filled; null if there is none. */
     private CommandRun run;
 
+    /** Null unless the client is embedded in a node. */
+    private volatile OwnNode ownNode;
+
+    private volatile Optional<SharedState> sharedState = Optional.empty();
+
     /** Why calls fail; null while the client is open. */
     private volatile String whyClosed;
 
@@ -120,6 +125,17 @@ public final class Dispatcher {
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------
+
+    /** Tells a new client that the server at this address runs in its process. */
+    public void embedIn(String address, Optional<SharedState> state) {
+        ownNode = new OwnNode(address);
+        sharedState = state;
+    }
+
+    /** The state of the client's own node, if callers may read it directly. */
+    public Optional<SharedState> sharedState() {
+        return sharedState;
+    }
 
     /** Starts a call of a direct user, within the limits of its kind. */
     public <T> CompletableFuture<T> submit(Call<T> call) {
@@ -274,6 +290,13 @@ public final class Dispatcher {
 
     Endpoints endpoints() {
         return endpoints;
+    }
+
+    /** The client's own node if the next linearizable read should try it before the leader; otherwise null. */
+    OwnNode ownNodeForRead() {
+        OwnNode own = ownNode;
+        boolean isFollower = own != null && !endpoints.leader().orElse(own.address()).equals(own.address());
+        return isFollower && own.takesRead(nanoTime()) ? own : null;
     }
 
     LeaderRoute route() {

@@ -17,6 +17,9 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
     private final long minIndex;
     private final byte[] query;
 
+    /** Null unless the call tries the client's own node first. */
+    private OwnNode ownNode;
+
     // The last progress report. Written by the thread that brings it.
     private volatile long reportedNanos;
     private volatile boolean hasReport;
@@ -27,6 +30,29 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
         this.consistency = consistency;
         this.minIndex = minIndex;
         this.query = query;
+    }
+
+    /** Lets the client's {@link OwnNode} serve a linearizable read. Called in the loop, before the call is submitted. */
+    public void preferOwnNode() {
+        // The leader serves a lease read in one round trip, which no follower can beat.
+        ownNode = consistency == ReadConsistency.LINEARIZABLE ? dispatcher.ownNodeForRead() : null;
+    }
+
+    @Override
+    String shortcut() {
+        return ownNode == null ? null : ownNode.address();
+    }
+
+    @Override
+    ClientResponse interpret(String address, ClientResponse response) {
+        if (ownNode != null && response instanceof ClientResponse.Answer) {
+            ownNode.servedBy(address, dispatcher.nanoTime());
+        }
+        if (isOnShortcut() && response instanceof ClientResponse.Busy busy) {
+            // The leader may have capacity, so don't back off here.
+            return new ClientResponse.Unavailable(busy.reason());
+        }
+        return response;
     }
 
     @Override
@@ -52,7 +78,7 @@ public final class ReadCall extends Call<ClientResponse.Answer> {
 
     @Override
     long attemptTimeoutNanos() {
-        return dispatcher.attemptNanos();
+        return isOnShortcut() ? Math.min(OwnNode.HEDGE_NANOS, timeoutNanos / 4) : dispatcher.attemptNanos();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.proto.Answer;
+import io.balsa.statemachine.proto.KeyState;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.session.SessionOptions;
 import io.balsa.statemachine.session.SessionRuntime;
@@ -333,6 +334,15 @@ public final class Engine {
                         what,
                         options.requestTimeout(),
                         rest -> reads.read(consistency, query, rest, what));
+    }
+
+    /**
+     * A {@code LOCAL} read of a key on the calling thread, past the loop. It may block briefly.
+     *
+     * @return empty if the caller must use {@link #read}, which also reports all errors
+     */
+    public Optional<KeyState> getFromOwnNode(String key) {
+        return !ended.get() && (opensOnDemand || sessions.wasOpen()) ? reads.getFromOwnNode(key) : Optional.empty();
     }
 
     /** Asks one server for its status. */

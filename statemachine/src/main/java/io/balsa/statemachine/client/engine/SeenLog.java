@@ -1,6 +1,7 @@
 package io.balsa.statemachine.client.engine;
 
 import io.balsa.raft.logging.Log;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * What a client has seen of the cluster's log: its highest index, and the generation to which that belongs. A cluster that loses its data, or is
@@ -16,7 +17,9 @@ final class SeenLog {
     private volatile long generation;
 
     /** The highest index of the responses to reads. */
-    private long readIndex;
+    private volatile long readIndex;
+
+    private volatile LongAccumulator sharedIndex = new LongAccumulator(Math::max, 0);
 
     private volatile long index;
     private volatile int history;
@@ -30,11 +33,16 @@ final class SeenLog {
 
     /** The highest index of all responses. */
     long index() {
-        return index;
+        return Math.max(index, sharedIndex.get());
     }
 
     long readIndex() {
-        return readIndex;
+        return Math.max(readIndex, sharedIndex.get());
+    }
+
+    /** Takes the indexes of reads that bypass the loop, from any thread. Each history has its own. */
+    LongAccumulator sharedIndex() {
+        return sharedIndex;
     }
 
     long generation() {
@@ -48,7 +56,7 @@ final class SeenLog {
 
     /** Called before a request is sent. */
     Before before() {
-        return new Before(history, index, generation);
+        return new Before(history, index(), generation);
     }
 
     /** Reports the index of a response. */
@@ -61,7 +69,9 @@ final class SeenLog {
     /** Reports the index of a response to a read. */
     void read(long newIndex) {
         seen(newIndex);
-        readIndex = Math.max(readIndex, newIndex);
+        if (newIndex > readIndex) {
+readIndex = newIndex;
+}
     }
 
     /** Reports the index of a command that was applied for the first time, which is higher than all that were seen before it was sent. */
@@ -102,6 +112,7 @@ final class SeenLog {
     }
 
     private void forget(Before before) {
+        sharedIndex = new LongAccumulator(Math::max, 0);
         readIndex = 0;
         index = 0;
         history = before.history() + 1;

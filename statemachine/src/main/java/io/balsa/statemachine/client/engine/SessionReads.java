@@ -8,6 +8,7 @@ import io.balsa.raft.client.engine.CallQueue;
 import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.client.engine.Loop;
 import io.balsa.raft.client.engine.ReadCall;
+import io.balsa.raft.client.engine.SharedState;
 import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.NodeStatus;
 import io.balsa.raft.port.ReadConsistency;
@@ -16,13 +17,16 @@ import io.balsa.statemachine.client.wire.RequestChecks;
 import io.balsa.statemachine.client.wire.Wire;
 import io.balsa.statemachine.proto.Answer;
 import io.balsa.statemachine.proto.Error;
+import io.balsa.statemachine.proto.GetKey;
 import io.balsa.statemachine.proto.GetSession;
+import io.balsa.statemachine.proto.KeyState;
 import io.balsa.statemachine.proto.Query;
 import io.balsa.statemachine.session.InvalidRequestException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
 /**
@@ -139,6 +143,33 @@ final class SessionReads {
         return read.result;
     }
 
+    /** See {@link Engine#getFromOwnNode}. */
+    Optional<KeyState> getFromOwnNode(String key) {
+        Optional<SharedState> state = dispatcher.sharedState();
+        if (state.isEmpty() || engine.options().tracing().isWanted()) {
+            return Optional.empty();
+        }
+        // Before the generation, so that the index of a former one is never recorded for the next.
+        LongAccumulator sharedIndex = seen.sharedIndex();
+        long minIndex = localNeverOlder ? seen.readIndex() : 0;
+        Query.Builder query = Query.newBuilder()
+                .setGetKey(GetKey.newBuilder().setKey(key))
+                .setMayBeOld(true)
+                .setGeneration(seen.generation());
+        if (RequestChecks.query("get", query).isPresent()) {
+            return Optional.empty();
+        }
+        // A response names its generation only if the query had another.
+        Optional<KeyState> found = state.get()
+                .read(Wire.query(query))
+                .map(bytes -> Wire.answer(bytes, "get"))
+                .filter(answer -> answer.hasKeyState() && answer.getGeneration() == 0)
+                .map(Answer::getKeyState)
+                .filter(value -> value.getShownRevision() >= minIndex);
+        found.ifPresent(value -> sharedIndex.accumulate(value.getShownRevision()));
+        return found;
+    }
+
     /** Fails the reads that were not sent, when the client is closed. */
     void end() {
         queue.clear(read -> read.fail(engine.closed(read.what)));
@@ -200,6 +231,7 @@ final class SessionReads {
         private void send(ReadConsistency level, long lowestIndex, Duration rest) {
             byte[] bytes = Wire.inGeneration(query, seen.generation());
             ReadCall call = new ReadCall(dispatcher, level, lowestIndex, bytes, Durations.toNanos(rest));
+            call.preferOwnNode();
             caller.execute(() -> loop.when(dispatcher.submitUncharged(call), this::responded));
         }
 

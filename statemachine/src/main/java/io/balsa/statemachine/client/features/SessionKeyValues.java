@@ -16,6 +16,7 @@ import io.balsa.statemachine.proto.CompareAndSet;
 import io.balsa.statemachine.proto.Delete;
 import io.balsa.statemachine.proto.DeleteKeys;
 import io.balsa.statemachine.proto.GetKey;
+import io.balsa.statemachine.proto.KeyState;
 import io.balsa.statemachine.proto.KeysDeleted;
 import io.balsa.statemachine.proto.Mismatch;
 import io.balsa.statemachine.proto.Put;
@@ -51,6 +52,12 @@ public final class SessionKeyValues implements KeyValues {
 
     @Override
     public Optional<KeyValue> get(String key, ReadConsistency consistency) {
+        if (consistency == ReadConsistency.LOCAL) {
+            Optional<KeyState> state = engine.getFromOwnNode(key);
+            if (state.isPresent()) {
+                return Wire.keyValue(key, state.get());
+            }
+        }
         return engine.commands().await(read(key, consistency), "get '" + key + "'");
     }
 

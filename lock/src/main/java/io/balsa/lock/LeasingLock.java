@@ -198,7 +198,8 @@ public final class LeasingLock implements DistributedLock {
      */
     CompletableFuture<List<LockLease>> acquireFreePrefix(List<String> keys, Duration ttl, boolean isBlocking) {
         long beganNanos = timer.nanoTime();
-        List<Origin> origins = keys.stream().map(key -> leases.asks(key, isBlocking)).toList();
+        List<Origin> origins =
+                keys.stream().map(key -> leases.asks(key, isBlocking)).toList();
         List<CompletableFuture<Optional<Holding>>> requests = keys.stream()
                 .map(key -> Futures.begin(() -> {
                     check(key, ttl);
@@ -224,7 +225,8 @@ public final class LeasingLock implements DistributedLock {
         requests.forEach(waiting::remove);
         List<LockLease> prefix = new ArrayList<>();
         for (int i = 0; i < requests.size(); i++) {
-            Optional<Holding> holding = requests.get(i).exceptionally(miss -> Optional.empty()).join();
+            Optional<Holding> holding =
+                    requests.get(i).exceptionally(miss -> Optional.empty()).join();
             if (holding.isPresent() && prefix.size() == i) {
                 meter.begun();
                 count(holding, null, beganNanos);

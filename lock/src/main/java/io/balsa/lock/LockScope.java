@@ -127,7 +127,11 @@ public final class LockScope implements HeldLocks, AutoCloseable {
      * never batches: two of them could each get a key that the other needs, and both fail.
      */
     private boolean mayBatch(LeasingLock locks) {
-        return locks.acquiresInBatches() && !leases.isEmpty() && !isContended && nextBatch().size() > 1 && !waitLeft().isZero();
+        return locks.acquiresInBatches()
+                && !leases.isEmpty()
+                && !isContended
+                && nextBatch().size() > 1
+                && !waitLeft().isZero();
     }
 
     private List<String> nextBatch() {

@@ -46,7 +46,10 @@ class SeveralKeysTest {
     }
 
     private static Session open() {
-        return cluster.nodes().get(0).openSession(SessionOptions.builder().ttl(WAIT).requestTimeout(WAIT).build());
+        return cluster.nodes()
+                .get(0)
+                .openSession(
+                        SessionOptions.builder().ttl(WAIT).requestTimeout(WAIT).build());
     }
 
     private static List<String> keys(int count) {
@@ -54,7 +57,11 @@ class SeveralKeysTest {
     }
 
     private static <T> CompletableFuture<T> call(
-            DistributedLock locks, boolean isAsync, List<String> keys, LockTimes times, LockedWork<T, RuntimeException> work) {
+            DistributedLock locks,
+            boolean isAsync,
+            List<String> keys,
+            LockTimes times,
+            LockedWork<T, RuntimeException> work) {
         return isAsync
                 ? locks.withLockAsync(keys, times, held -> CompletableFuture.completedFuture(work.run(held)))
                 : CompletableFuture.supplyAsync(() -> locks.withLock(keys, times, work), ApplicationThreads.shared());
@@ -69,7 +76,11 @@ class SeveralKeysTest {
         session.onNextAcquisition(() -> {});
         session.onNextAcquisition(session::holdsAcquisitionsBack);
         CompletableFuture<Long> call = call(
-                locks, isAsync, keys(count), LockTimes.waitAtMost(Duration.ofSeconds(waitSeconds)), held -> locks.metrics().held());
+                locks,
+                isAsync,
+                keys(count),
+                LockTimes.waitAtMost(Duration.ofSeconds(waitSeconds)),
+                held -> locks.metrics().held());
         await().until(() -> session.acquisitions() == 1 + inFlight);
         session.grantHeldBack();
         assertThat(call.join()).isEqualTo(count);
@@ -88,7 +99,8 @@ class SeveralKeysTest {
             CompletableFuture<LockLease> waiter = others.acquireAsync(busy, WAIT, WAIT);
             CompletableFuture<Long> call = call(locks, isAsync, keys, TIMES, held -> {
                 for (String key : keys) {
-                    assertThat(locks.describe(key).holders().get(0).token()).hasValue(held.lease(key).token());
+                    assertThat(locks.describe(key).holders().get(0).token())
+                            .hasValue(held.lease(key).token());
                 }
                 return held.lease(busy).token();
             });
@@ -106,9 +118,11 @@ class SeveralKeysTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRejectedKeyLeavesNothingLocked(boolean isAsync) {
-        try (Session session = open(); DistributedLock locks = NativeLock.on(session)) {
+        try (Session session = open();
+                DistributedLock locks = NativeLock.on(session)) {
             List<String> keys = List.of("a", "b", "c".repeat(100_000), "d");
-            assertThatThrownBy(call(locks, isAsync, keys, TIMES, held -> "ran")::join).hasMessageContaining("bytes");
+            assertThatThrownBy(call(locks, isAsync, keys, TIMES, held -> "ran")::join)
+                    .hasMessageContaining("bytes");
             assertThat(session.locks().list("")).isEmpty();
         }
     }
@@ -135,10 +149,13 @@ class SeveralKeysTest {
     void callsForEverySubsetOfKeysFinishWithGrowingTokens() {
         List<String> all = keys(6);
         Map<String, Long> tokens = new ConcurrentHashMap<>();
-        try (Session session = open(); DistributedLock locks = NativeLock.on(session)) {
+        try (Session session = open();
+                DistributedLock locks = NativeLock.on(session)) {
             List<CompletableFuture<?>> calls = new ArrayList<>();
             IntStream.range(1, 1 << all.size()).forEach(subset -> {
-                List<String> keys = all.stream().filter(key -> ((subset >> all.indexOf(key)) & 1) == 1).toList();
+                List<String> keys = all.stream()
+                        .filter(key -> ((subset >> all.indexOf(key)) & 1) == 1)
+                        .toList();
                 calls.add(call(locks, subset % 7 != 0, keys, TIMES, held -> {
                     for (String key : keys) {
                         assertThat(held.lease(key).token()).isGreaterThan(tokens.getOrDefault(key, 0L));

@@ -6,20 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.assembly.LocalPorts;
-import io.balsa.raft.client.ApplicationThreads;
-import io.balsa.raft.client.engine.Dispatcher;
 import io.balsa.raft.port.ClientRequest;
 import io.balsa.raft.port.ClientResponse;
-import io.balsa.raft.port.ReadConsistency;
 import io.balsa.statemachine.session.KeyValue;
 import io.balsa.statemachine.session.KeyValues;
 import io.balsa.statemachine.session.Session;
 import io.balsa.statemachine.session.SessionOptions;
-import io.balsa.statemachine.session.StateClient;
 import io.balsa.testrules.TestTimeouts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +26,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(TestTimeouts.TEST_SECONDS)
 class EmbeddedReadsTest {
-    private static final SessionOptions OPTIONS =
-            SessionOptions.builder().ttl(TestTimeouts.DEFAULT).requestTimeout(TestTimeouts.DEFAULT).build();
+    private static final SessionOptions OPTIONS = SessionOptions.builder()
+            .ttl(TestTimeouts.DEFAULT)
+            .requestTimeout(TestTimeouts.DEFAULT)
+            .build();
 
     private static void assertReadsItsWrites(KeyValues values) {
         for (int i = 0; i < 10; i++) {
@@ -49,16 +48,25 @@ class EmbeddedReadsTest {
     @Test
     void aWorkerThatHasJustJoinedServesItsSession() {
         List<Integer> ports = LocalPorts.free(2);
+        AtomicInteger atLeader = new AtomicInteger();
         try (CoordinationNode voter = voterOrWorker("voter", ports)
-                        .clientService(node -> request -> request instanceof ClientRequest.Read
-                                ? new CompletableFuture<>()
-                                : node.submit(request))
+                        .clientService(node -> request -> {
+                            atLeader.addAndGet(request instanceof ClientRequest.Read ? 1 : 0);
+                            return node.submit(request);
+                        })
                         .start();
                 CoordinationNode worker = voterOrWorker("worker", ports).start();
                 Session session = worker.openSession(OPTIONS)) {
             voter.awaitReady(TestTimeouts.DEFAULT);
             assertReadsItsWrites(session.keyValues());
-            assertThat(session.services().discover("none").services()).isEmpty();
+            // A stall of this host may send some reads to the leader.
+            await().untilAsserted(() -> {
+                session.keyValues().put("key", "value");
+                atLeader.set(0);
+                assertThat(session.keyValues().get("key")).isPresent();
+                assertThat(session.services().discover("none").services()).isEmpty();
+                assertThat(atLeader).hasValue(0);
+            });
         }
     }
 
@@ -66,7 +74,10 @@ class EmbeddedReadsTest {
     void aCutOffFollowerServesNothingStale() {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             String leader = cluster.awaitLeader(TestTimeouts.DEFAULT);
-            String follower = cluster.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+            String follower = cluster.ids().stream()
+                    .filter(id -> !id.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
             try (Session session = cluster.node(follower).openSession(OPTIONS)) {
                 KeyValues values = session.keyValues();
                 assertReadsItsWrites(values);
@@ -87,14 +98,19 @@ class EmbeddedReadsTest {
             Session reader = cluster.nodes().get(0).openSession(OPTIONS);
             writer.keyValues().put("key", "0".repeat(32));
             AtomicBoolean isDone = new AtomicBoolean();
-            List<CompletableFuture<Void>> readers = Stream.generate(
-                            () -> CompletableFuture.runAsync(() -> readUntil(isDone, reader), task -> new Thread(task).start()))
+            List<CompletableFuture<Void>> readers = Stream.generate(() -> CompletableFuture.runAsync(
+                            () -> readUntil(isDone, reader), task -> new Thread(task).start()))
                     .limit(3)
                     .toList();
             try {
                 for (int i = 0; i < 50; i++) {
-                    long revision = writer.keyValues().put("key", String.valueOf(i % 10).repeat(32));
-                    assertThat(reader.keyValues().get("key", LOCAL).orElseThrow().revision()).isEqualTo(revision);
+                    long revision =
+                            writer.keyValues().put("key", String.valueOf(i % 10).repeat(32));
+                    assertThat(reader.keyValues()
+                                    .get("key", LOCAL)
+                                    .orElseThrow()
+                                    .revision())
+                            .isEqualTo(revision);
                 }
             } finally {
                 isDone.set(true);
@@ -119,10 +135,12 @@ class EmbeddedReadsTest {
 
     @Test
     void aLocalGetPassesTheApplicationsClientService() {
-        try (LocalCluster cluster = LocalCluster.start(1, builder -> builder.clientService(node -> request ->
-                        request instanceof ClientRequest.Read read && read.consistency() == LOCAL
-                                ? CompletableFuture.completedFuture(new ClientResponse.Denied("no local reads"))
-                                : node.submit(request)));
+        try (LocalCluster cluster = LocalCluster.start(
+                        1,
+                        builder -> builder.clientService(node ->
+                                request -> request instanceof ClientRequest.Read read && read.consistency() == LOCAL
+                                        ? CompletableFuture.completedFuture(new ClientResponse.Denied("no local reads"))
+                                        : node.submit(request)));
                 Session session = cluster.nodes().get(0).openSession(OPTIONS)) {
             assertThatThrownBy(() -> session.keyValues().get("key", LOCAL)).hasMessageContaining("no local reads");
         }

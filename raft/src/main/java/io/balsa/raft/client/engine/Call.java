@@ -487,15 +487,13 @@ public abstract class Call<T> extends ChargedCall {
         boolean wasOnShortcut = isOnShortcut();
         long waitedNanos = attemptTimeoutNanos();
         failures()
-                .remember(
-                        address,
-                        "no answer for " + inWords(waitedNanos) + (problem.isEmpty() ? "" : ": " + problem));
+                .remember(address, "no answer for " + inWords(waitedNanos) + (problem.isEmpty() ? "" : ": " + problem));
         giveUpAttempt();
         if (!ended && !waitsForItsTurn()) {
-if (!wasOnShortcut) {
-            dispatcher.endpoints().notLeader(address);
-            dispatcher.endpoints().silent(address, dispatcher.nanoTime());
-}
+            if (!wasOnShortcut) {
+                dispatcher.endpoints().notLeader(address);
+                dispatcher.endpoints().silent(address, dispatcher.nanoTime());
+            }
             attemptNext();
         }
     }

@@ -295,7 +295,8 @@ public final class Dispatcher {
     /** The client's own node if the next linearizable read should try it before the leader; otherwise null. */
     OwnNode ownNodeForRead() {
         OwnNode own = ownNode;
-        boolean isFollower = own != null && !endpoints.leader().orElse(own.address()).equals(own.address());
+        boolean isFollower =
+                own != null && !endpoints.leader().orElse(own.address()).equals(own.address());
         return isFollower && own.takesRead(nanoTime()) ? own : null;
     }
 

@@ -31,7 +31,8 @@ class OwnNodeTest {
     private final RaftClient client = RaftClient.builder()
             .service("own", own)
             .service("leader", leader)
-            .preferred("own").connector(address -> leader)
+            .preferred("own")
+            .connector(address -> leader)
             .executor(Runnable::run)
             .timer(timer)
             .build();
@@ -62,7 +63,8 @@ class OwnNodeTest {
     void onlyLeaseReadsGoToTheLeader() {
         own.answers(FROM_OWN);
         for (ReadConsistency level : ReadConsistency.values()) {
-            assertThat(read(level, 10_000)).isCompletedWithValue(level == ReadConsistency.LEASE ? FROM_LEADER : FROM_OWN);
+            assertThat(read(level, 10_000))
+                    .isCompletedWithValue(level == ReadConsistency.LEASE ? FROM_LEADER : FROM_OWN);
         }
         assertThat(leader.requests).hasSize(1);
         assertThat(client.leaderAddress()).contains("leader");

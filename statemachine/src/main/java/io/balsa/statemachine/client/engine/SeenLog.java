@@ -70,8 +70,8 @@ final class SeenLog {
     void read(long newIndex) {
         seen(newIndex);
         if (newIndex > readIndex) {
-readIndex = newIndex;
-}
+            readIndex = newIndex;
+        }
     }
 
     /** Reports the index of a command that was applied for the first time, which is higher than all that were seen before it was sent. */

@@ -10,7 +10,7 @@ import java.io.IOException;
  * the same order, so all copies are equal.
  *
  * <p>Only one thread at a time calls these methods, and it sees the effects of all earlier calls. So an implementation
- * needs no locks. No function of {@link RaftGroup#read} runs at the same time. The methods must not wait for a call to
+ * needs no locks. No function of {@link RaftGroup#read} or {@link RaftGroup#readShared} runs at the same time. The methods must not wait for a call to
  * the group itself.
  *
  * <p>A new object must be empty. A member creates one when it starts, for each snapshot that it restores, and for a trial of

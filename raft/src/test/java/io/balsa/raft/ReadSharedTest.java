@@ -69,6 +69,10 @@ class ReadSharedTest extends GroupFixture {
         return host;
     }
 
+    private static RaftGroup.Builder<Void> withDefaultTimeouts(Members members, String id) {
+        return members.addTo(RaftGroup.builder(id)).inMemory().options(raft -> raft.handoverTimeout(Duration.ZERO));
+    }
+
     private static int size(Object state) {
         if (state instanceof ReplicatedStateMachine<?> machine) {
             return size(machine.state());
@@ -189,6 +193,23 @@ class ReadSharedTest extends GroupFixture {
     }
 
     @Test
+    void eachReadCountsOnce() throws Exception {
+        RaftGroup<?> group = start(Kind.STATE);
+        long before = acceptedReads(group);
+        for (ReadConsistency consistency : ReadConsistency.values()) {
+            assertThat(group.readShared(consistency, ReadSharedTest::size)).isEqualTo(1);
+        }
+        assertThat(acceptedReads(group)).isEqualTo(before + 4);
+    }
+
+    private static long acceptedReads(RaftGroup<?> group) {
+        return group.node().figures().requests().stream()
+                .filter(requests -> requests.kind().equals("read"))
+                .mapToLong(requests -> requests.accepted())
+                .sum();
+    }
+
+    @Test
     void aReadThatWouldWaitForItsOwnThreadFails() throws Exception {
         RaftGroup<?> group = start(Kind.STATE);
         assertThatThrownBy(() -> get(group.read(state -> group.readShared(LOCAL, ReadSharedTest::size))))
@@ -230,8 +251,8 @@ class ReadSharedTest extends GroupFixture {
     void aHungReaderIsReportedAndItsMemberStillReplicates() throws Exception {
         Members members = new Members("n1", "n2");
         List<RaftGroup<Words>> both = members.addresses.keySet().stream()
-                .map(id -> start(
-                        members.withoutHandover(id, data).state(Words::new).quickState()))
+                .map(id ->
+                        start(withDefaultTimeouts(members, id).state(Words::new).quickState()))
                 .toList();
         RaftGroup<Words> leader = leaderOf(both);
         RaftGroup<Words> follower = both.get(1 - both.indexOf(leader));
@@ -252,7 +273,7 @@ class ReadSharedTest extends GroupFixture {
     void everyMemberSeesAcknowledgedCommandsAndNeedsAMajorityForThat() throws Exception {
         Members members = new Members("n1", "n2", "n3");
         List<RaftGroup<Words>> all = members.addresses.keySet().stream()
-                .map(id -> start(members.withoutHandover(id, data).state(Words::new)))
+                .map(id -> start(withDefaultTimeouts(members, id).state(Words::new)))
                 .toList();
         int count = 0;
         for (RaftGroup<Words> writer : all) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +39,7 @@ final class Admission {
     private final RequestTable reads;
     private final RequestTable administration;
     private final RequestTable snapshotParts;
+    private final LongAdder directReads = new LongAdder();
 
     /**
      * Takes requests from now on.
@@ -100,8 +102,16 @@ final class Admission {
         return reads.admit(ReadRequest.ofNothing(clock.nanoTime() + timeoutNanos, reads), leader);
     }
 
+    /** Counts a read that its caller has served without a request. */
+    void countDirectRead() {
+        directReads.increment();
+    }
+
     List<NodeFigures.Requests> figures() {
-        return List.of(proposals.figures("command"), reads.figures("read"), administration.figures("administration"));
+        NodeFigures.Requests admitted = reads.figures("read");
+        NodeFigures.Requests allReads = new NodeFigures.Requests(
+                admitted.kind(), admitted.accepted() + directReads.sum(), admitted.pending(), admitted.failed());
+        return List.of(proposals.figures("command"), allReads, administration.figures("administration"));
     }
 
     /** Ends the reads and watches that wait here, so that their clients ask another member. A query that runs must not run there again. */

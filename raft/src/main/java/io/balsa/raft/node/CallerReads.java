@@ -66,6 +66,8 @@ final class CallerReads {
                 remainingNanos = awaitBarrier(consistency, 0, timeoutNanos);
             } else if (index > machinery.applier.lastApplied()) {
                 remainingNanos = awaitBarrier(ReadConsistency.SESSION, index, timeoutNanos);
+            } else {
+                machinery.admission.countDirectRead();
             }
             int slot = readers.tryEnter();
             if (slot == SharedReaders.NO_SLOT) {

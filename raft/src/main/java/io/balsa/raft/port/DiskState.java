@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * the directory that the {@link Opener} is given.
  *
  * <p>Only one thread at a time calls these methods or a function that reads the state, unless the store {@linkplain #isConcurrent is
- * concurrent} or a method says otherwise. They may be slow, but must not wait for a call to their own group. An exception halts the member or fails
+ * concurrent} or a method says otherwise, as {@code RaftGroup.readShared} does. They may be slow, but must not wait for a call to their own group. An exception halts the member or fails
  * its start. One from making, verifying or trying a checkpoint fails only that checkpoint.
  */
 public interface DiskState {

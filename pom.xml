@@ -580,6 +580,7 @@
               <include>io/balsa/statemachine/transaction/**/*.java</include>
             </sourceFileIncludes>
             <sourceFileExcludes>
+              <exclude>io/balsa/lock/observers/*.java</exclude>
               <exclude>io/balsa/lock/partition/*.java</exclude>
               <exclude>io/balsa/raft/CutTransport.java</exclude>
               <exclude>io/balsa/raft/LocalNodes.java</exclude>

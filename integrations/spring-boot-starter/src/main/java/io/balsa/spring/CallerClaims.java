@@ -1,11 +1,13 @@
 package io.balsa.spring;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -22,6 +24,7 @@ final class CallerClaims {
     final Set<String> tablesRead = ConcurrentHashMap.newKeySet();
 
     private final Deque<Claim> claims = new ArrayDeque<>();
+    private volatile WeakReference<SessionImplementor> outermost = new WeakReference<>(null);
 
     /** Of a statement among the writes of its transaction. */
     enum Position {
@@ -30,8 +33,17 @@ final class CallerClaims {
         UNKNOWN
     }
 
-    /** @param lock null without one */
-    record Claim(String sql, TransactionOutcome transaction, Held lock, Position position) {}
+    /**
+     * @param lock null without one
+     * @param isConditional whether it tests a column that it sets
+     */
+    record Claim(
+            String sql,
+            TransactionOutcome transaction,
+            Held lock,
+            Object task,
+            boolean isConditional,
+            Position position) {}
 
     static CallerClaims current() {
         return ALL.getOrCreate(identity(), CallerClaims::new);
@@ -40,6 +52,15 @@ final class CallerClaims {
     static Object identity() {
         Object request = GET_REQUEST == null ? null : ReflectionUtils.invokeMethod(GET_REQUEST, null);
         return request == null ? Thread.currentThread() : request;
+    }
+
+    /** A token of the current task. A thread takes no other task while its outermost session is open. */
+    Object task(SessionImplementor current) {
+        SessionImplementor session = outermost.get();
+        if (session == null || session.isClosed()) {
+            outermost = new WeakReference<>(current);
+        }
+        return outermost;
     }
 
     synchronized void add(Claim claim) {

@@ -4,6 +4,7 @@ import io.balsa.spring.CallerClaims.Claim;
 import io.balsa.spring.CallerClaims.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -31,10 +32,16 @@ final class ClaimDetector {
         List<Target> found = new ArrayList<>();
         factory.getMappingMetamodel().forEachEntityDescriptor(type -> Stream.of(type.getPropertySpaces())
                 .filter(sql::updates)
-                .forEach(table -> OwnUpdates.claimableColumns(type).stream()
-                        .filter(sql::replaces)
-                        .forEach(column -> found.add(new Target(type, table, sql.tests(column))))));
+                .filter(table -> OwnUpdates.claimableColumns(type).stream().anyMatch(sql::replaces))
+                .forEach(table -> found.add(new Target(type, table, isConditional(sql, type)))));
         return found;
+    }
+
+    private static boolean isConditional(SqlText sql, EntityPersister type) {
+        return IntStream.range(0, type.getPropertyTypes().length)
+                .mapToObj(i -> SessionStatements.columnsOf(type.getAttributeMapping(i)))
+                .flatMap(List::stream)
+                .anyMatch(column -> sql.replaces(column) && sql.tests(column));
     }
 
     void beforeUpdate(String statement, SessionImplementor session) {
@@ -58,7 +65,10 @@ final class ClaimDetector {
                 position = (Boolean) row.get(0) ? Position.FIRST : Position.LATER;
             }
         }
-        CallerClaims.current().add(new Claim(sql, transaction, CurrentLock.innermostLock(), position));
+        CallerClaims caller = CallerClaims.current();
+        boolean isConditional = targets.get(sql).stream().anyMatch(Target::isConditional);
+        caller.add(new Claim(
+                sql, transaction, CurrentLock.innermostLock(), caller.task(session), isConditional, position));
     }
 
     /** A worker may have got its entity from another thread. */

@@ -51,6 +51,10 @@ final class DetachedEntities
     private static final WeakIdentityMap<Object, Remembered> ORIGINS = new WeakIdentityMap<>();
     /** True for an entity that the application has inserted, and false for one that it has deleted. */
     private static final WeakIdentityMap<Object, Boolean> HAS_ROW = new WeakIdentityMap<>();
+    /** Of read-only entities with a version, to tell an edit from an update that has skipped the version. */
+    private static final WeakIdentityMap<Object, RowState> READ_ONLY_ROWS = new WeakIdentityMap<>();
+    /** Per session, so that a large query pays nothing. */
+    private static final int MAX_READ_ONLY = 256;
 
     private final WeakIdentityMap<Object, Map<EntityPersister, Load>> lastLoads = new WeakIdentityMap<>();
 
@@ -59,7 +63,7 @@ final class DetachedEntities
     }
 
     /** Stands in for the origins of many entities, most of which are never needed. The numbers of each are its row and the hash of its id. */
-    private record Load(EntityPersister persister, CallerClaims reader) implements Remembered {}
+    private record Load(EntityPersister persister, CallerClaims reader, Object task) implements Remembered {}
 
     /** What an entity knows of its committed row. It passes between threads with the entity. */
     private static final class Origin implements Remembered {
@@ -67,7 +71,7 @@ final class DetachedEntities
         /** Not the id, which may refer to entities. */
         final int idHash;
 
-        final CallerClaims reader;
+        final Load load;
 
         /** The lock under which it is known to be current, or null. */
         Held readUnder;
@@ -81,7 +85,7 @@ final class DetachedEntities
 
         Origin(Load load, int idHash, RowState read, Held readUnder) {
             this.persister = load.persister;
-            this.reader = load.reader;
+            this.load = load;
             this.idHash = idHash;
             this.read = read;
             this.readUnder = readUnder;
@@ -98,7 +102,7 @@ final class DetachedEntities
                     && write.isFlushed
                     && EntityRefresh.updatesAllColumns(persister)
                     && persister.getPropertySpaces().length == 1;
-            return OwnUpdates.of(reader, readUnder, isManaged, isWhole ? write.outcome : null);
+            return OwnUpdates.of(load.reader, load.task, readUnder, isManaged, isWhole ? write.outcome : null);
         }
 
         boolean isMerged() {
@@ -160,6 +164,7 @@ final class DetachedEntities
     static void install(EntityManagerFactory factory) {
         // A closed factory may reach entities through its application's beans, which would then outlive each restart.
         ORIGINS.removeIf(origin -> origin.persister().getFactory().isClosed());
+        READ_ONLY_ROWS.removeIf(row -> row.persister().getFactory().isClosed());
         EventListenerRegistry registry =
                 factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
         DetachedEntities listener = new DetachedEntities();
@@ -187,13 +192,17 @@ final class DetachedEntities
             origin.write = null;
             origin.merged = null;
         }
+        RowState readOnly = READ_ONLY_ROWS.get(entity);
+        if (readOnly != null) {
+            READ_ONLY_ROWS.put(entity, new RowState(readOnly.persister(), attributes));
+        }
     }
 
     /** An entity's attributes without its unsaved edits, or null if they are unknown. */
     static RowState unedited(Object entity) {
         Origin origin = originOf(entity);
         if (origin == null) {
-            return null;
+            return READ_ONLY_ROWS.get(entity);
         }
         return origin.merged != null && origin.merged.outcome.isCommitted ? origin.merged.row : origin.committed();
     }
@@ -201,7 +210,7 @@ final class DetachedEntities
     /** For a managed entity. */
     static OwnUpdates ownUpdates(Object entity) {
         Origin origin = originOf(entity);
-        return origin == null ? OwnUpdates.of(CallerClaims.current(), null, true, null) : origin.ownUpdates(true);
+        return origin == null ? OwnUpdates.of(CallerClaims.current(), null, null, true, null) : origin.ownUpdates(true);
     }
 
     static boolean wasInserted(Object entity) {
@@ -229,12 +238,13 @@ final class DetachedEntities
         return (Origin) known;
     }
 
-    private void remember(Object entity, Object id, RowState row) {
+    private void remember(Object entity, Object id, RowState row, SessionImplementor session) {
         EntityPersister persister = row.persister();
         Map<EntityPersister, Load> loads = lastLoads.getOrCreate(CallerClaims.identity(), HashMap::new);
         Load load = loads.get(persister);
-        if (load == null) {
-            load = new Load(persister, CallerClaims.current());
+        if (load == null || load.task != load.reader.task(session)) {
+            CallerClaims reader = CallerClaims.current();
+            load = new Load(persister, reader, reader.task(session));
             load.reader.tablesRead.addAll(List.of(persister.getPropertySpaces()));
             loads.put(persister, load);
         }
@@ -259,7 +269,13 @@ final class DetachedEntities
             RowState row = entry.getLoadedState() == null
                     ? RowState.of(entry.getPersister(), entity)
                     : new RowState(entry.getPersister(), entry.getLoadedState(), true);
-            remember(entity, entry.getId(), row);
+            remember(entity, entry.getId(), row, event.getSession());
+        } else if (entry != null
+                && entry.getLoadedState() == null
+                && entry.getPersister().isVersioned()
+                && entry.getPersister().isMutable()
+                && event.getSession().getPersistenceContextInternal().getNumberOfManagedEntities() <= MAX_READ_ONLY) {
+            READ_ONLY_ROWS.put(entity, RowState.of(entry.getPersister(), entity));
         }
     }
 
@@ -267,7 +283,10 @@ final class DetachedEntities
     public void onPostInsert(PostInsertEvent event) {
         HAS_ROW.put(event.getEntity(), true);
         if (needsOrigin(event.getEntity(), event.getPersister()) && event.getId() != null && event.getState() != null) {
-            remember(event.getEntity(), event.getId(), new RowState(event.getPersister(), event.getState()));
+            // This event's getSession() has another return type in Hibernate 7.4.
+            SessionImplementor session =
+                    PersistenceContexts.boundSessions().stream().findFirst().orElse(null);
+            remember(event.getEntity(), event.getId(), new RowState(event.getPersister(), event.getState()), session);
             Origin origin = originOf(event.getEntity());
             origin.onCommit(new Write(origin.read));
             origin.write.isFlushed = true;

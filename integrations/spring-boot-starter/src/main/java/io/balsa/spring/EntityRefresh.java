@@ -185,16 +185,27 @@ final class EntityRefresh {
             return;
         }
         storedState = snapshot(stored, row);
-        unedited = entry.getLoadedState() == null ? DetachedEntities.unedited(entity) : null;
+        unedited = entry.getLoadedState() == null && !hasNewVersion ? DetachedEntities.unedited(entity) : null;
         List<Integer> readOnlyEdits = IntStream.range(0, names.length)
                 .filter(i -> unedited != null && unedited.differsAt(i, rowOf(currentState), session))
                 .boxed()
                 .toList();
-        if (readOnlyEdits.stream().anyMatch(i -> unedited.differsAt(i, rowOf(storedState), session))) {
-            // Only a merge can write it, and that is checked.
-            return;
+        for (int i : readOnlyEdits) {
+            if (unedited.differsAt(i, rowOf(storedState), session)) {
+                if (!persister.isVersioned()) {
+                    // Only a merge can write it, and that is checked.
+                    return;
+                }
+                boolean isSameChange = !(storedState[i] instanceof Number)
+                        && !rowOf(currentState).differsAt(i, rowOf(storedState), session);
+                if (!isSameChange && !isClaimed(i)) {
+                    SessionStatements.recordNewSessions(session.getFactory());
+                    throw conflict(names[i]);
+                }
+            }
         }
         List<Integer> collectionsLast = IntStream.range(0, names.length)
+                .filter(i -> claimed == null || !claimed.contains(i) || !readOnlyEdits.contains(i))
                 .boxed()
                 .sorted(Comparator.comparing(i -> persister.getPropertyTypes()[i].isCollectionType()))
                 .toList();
@@ -326,8 +337,9 @@ final class EntityRefresh {
 
     private boolean isClaimed(int attribute) {
         if (claimed == null) {
+            RowState read = unedited == null ? rowOf(loadedState) : unedited;
             claimed = DetachedEntities.ownUpdates(entity)
-                    .claimedAttributes(rowOf(loadedState), rowOf(storedState), rowOf(currentState), id(), session);
+                    .claimedAttributes(read, rowOf(storedState), rowOf(currentState), id(), session);
         }
         return claimed.contains(attribute);
     }

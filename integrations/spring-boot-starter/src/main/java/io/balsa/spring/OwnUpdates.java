@@ -29,23 +29,31 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
             "xmin::text, CASE WHEN xmax::text <> '0' THEN 'UNKNOWN' WHEN cmin::text = '0' THEN 'FIRST' ELSE 'LATER' END";
 
     /**
-     * A pooled thread also serves other holders, so a claim under a released lock needs a further link to the caller.
+     * A pooled thread also runs other tasks, so a claim needs a further link to the caller: its session, request or lock. Only a conditional
+     * one without a lock needs none, since that is how a worker takes a job.
      *
+     * @param task the task that has read the entity, or null
      * @param readUnder the lock under which the entity was read, or null
      */
-    static OwnUpdates of(CallerClaims reader, Held readUnder, boolean isManaged, TransactionOutcome writtenIn) {
+    static OwnUpdates of(
+            CallerClaims reader, Object task, Held readUnder, boolean isManaged, TransactionOutcome writtenIn) {
         CallerClaims here = CallerClaims.current();
         return new OwnUpdates(
                 Stream.of(reader, here)
                         .distinct()
                         .flatMap(caller -> caller.all().stream()
-                                .filter(claim -> claim.lock() == null
-                                        || claim.lock().isValid()
-                                        || isManaged
+                                .filter(claim -> isManaged
                                         || caller.isRequest
-                                        || (readUnder != null && claim.lock().lease() == readUnder.lease())))
+                                        || claim.task() == task
+                                        || (claim.lock() == null
+                                                ? claim.isConditional()
+                                                : isCallers(claim.lock(), readUnder))))
                         .toList(),
                 writtenIn);
+    }
+
+    private static boolean isCallers(Held lock, Held readUnder) {
+        return lock.isValid() || (readUnder != null && lock.lease() == readUnder.lease());
     }
 
     /** Not those of numbers and documents, whose edits are computed from the old value. */
@@ -123,9 +131,26 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
                         && new SqlText(claim.sql()).updates(table)
                         && names.stream().allMatch(new SqlText(claim.sql())::replaces))
                 .toList();
-        return !fitting.isEmpty() && haveWritten(fitting, Position.valueOf((String) writer.get(1)), type, table, id)
+        return fitting.stream()
+                                .map(claim -> literalsOf(claim, names))
+                                .distinct()
+                                .anyMatch(literals -> RowWriters.matches(session, type, table, id, literals))
+                        && haveWritten(fitting, Position.valueOf((String) writer.get(1)), type, table, id)
                 ? fitting
                 : List.of();
+    }
+
+    /** A condition for the rows that have the literals that a claim assigns. Its parameters are unknown. */
+    private static String literalsOf(Claim claim, List<String> columns) {
+        StringBuilder condition = new StringBuilder("true");
+        for (String column : columns) {
+            String value = new SqlText(claim.sql()).assignedTo(column);
+            if (value.matches("(?i)'(?!now')\\w*'|\\d+|true|false|null")
+                    && claim.sql().contains(value)) {
+                condition.append(" AND " + column + " IS NOT DISTINCT FROM " + value);
+            }
+        }
+        return condition.toString();
     }
 
     /** The claims may be of other rows, while another statement of their transaction has written this one. */

@@ -216,6 +216,7 @@ class JpaDepositsTest extends OneNodeTest {
         Stream.<Runnable>of(
                         () -> set("balance = balance + 100"),
                         () -> set("balance = 500"),
+                        () -> set("note = 'cancelled'"),
                         () -> set("note = concat(note, '!')"),
                         () -> teller.locked(() -> set("balance = balance + 100")),
                         () -> teller.locked(() -> set("note = 'theirs'")))
@@ -274,6 +275,26 @@ class JpaDepositsTest extends OneNodeTest {
             }
         });
         assertThat(find().balance).isEqualTo(102);
+    }
+
+    @Test
+    void aReadOnlyEntityOverwritesNoUpdateThatSkipsItsVersion() {
+        start("H2", true);
+        teller.readOnly(() -> {
+            Wallet wallet = find();
+            wallet.note = "edited";
+            other.execute("UPDATE wallet SET balance = 100");
+            teller.locked(() -> assertThat(wallet.balance).isEqualTo(100));
+            save(wallet);
+        });
+        assertThat(find().balance).isEqualTo(100);
+        assertThat(find().note).isEqualTo("edited");
+        teller.readOnly(() -> {
+            Wallet wallet = find();
+            wallet.balance++;
+            other.execute("UPDATE wallet SET balance = balance + 1");
+            assertRejected(wallet);
+        });
     }
 
     private int statementsOf(String assignment) {

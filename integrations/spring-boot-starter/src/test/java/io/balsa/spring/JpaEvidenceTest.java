@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.criteria.CriteriaQuery;
 import jakarta.persistence.criteria.Join;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,15 @@ import org.springframework.test.util.ReflectionTestUtils;
 /** The forms of queries and updates after which a difference does, or does not, prove another writer. */
 @Tag("slow")
 class JpaEvidenceTest extends BillingTest {
+    private EntityManager openSession;
+
+    @AfterEach
+    void closeSession() {
+        if (openSession != null) {
+            openSession.close();
+        }
+    }
+
     @BeforeEach
     void createDatabase() {
         createTables("public");
@@ -41,6 +52,15 @@ class JpaEvidenceTest extends BillingTest {
 
     private static Customer find() {
         return entities.find(Customer.class, 1L);
+    }
+
+    /** Its session stays open, so the test's unconditional updates may be its claims. */
+    private Customer findInOpenSession() {
+        closeSession();
+        openSession = entities.getEntityManagerFactory().createEntityManager();
+        Customer customer = openSession.find(Customer.class, 1L);
+        openSession.clear();
+        return customer;
     }
 
     /** In upper case, it is native. */
@@ -71,7 +91,7 @@ class JpaEvidenceTest extends BillingTest {
     }
 
     private static int claim() {
-        return bulkWith("update Customer set status = ?1", "claimed");
+        return bulkWith("update Customer set status = ?1 where status <> ?1", "claimed");
     }
 
     private static void assertFinishes(Customer customer) {
@@ -189,7 +209,7 @@ class JpaEvidenceTest extends BillingTest {
     @ParameterizedTest
     @ValueSource(strings = {"later", "other row", "other column", "flush", "old value"})
     void aClaimWithAParameterHidesNoOtherWriter(String how) {
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         String claim = "update Customer set status = ?1";
         bulkWith(claim, "claimed");
         other.execute("UPDATE customer SET status = 'cancelled'");
@@ -221,7 +241,7 @@ class JpaEvidenceTest extends BillingTest {
 
     @Test
     void aClaimOutlastsManyOtherUpdates() {
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         bulkWith("update Customer set status = ?1", "claimed");
         assertThat(IntStream.range(0, 300)
                         .map(i -> bulk("update Customer set modified = instant where id = 2"))
@@ -235,7 +255,7 @@ class JpaEvidenceTest extends BillingTest {
     @Test
     void noUpdateIsLostBehindAViewThatNamesNoWriter() {
         other.execute("ALTER TABLE customer RENAME TO person; CREATE VIEW customer AS TABLE person");
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         bulk("update Customer set status = 'claimed' where id = 2");
         other.execute("UPDATE customer SET status = 'claimed'");
         customer.status = "cancelled";
@@ -384,7 +404,7 @@ class JpaEvidenceTest extends BillingTest {
         String touch = "jdbc UPDATE customer SET deleted = false WHERE id = 1";
         for (String ours : List.of(touch + "; " + update, update + "; " + touch)) {
             resetRows();
-            Customer customer = find();
+            Customer customer = findInOpenSession();
             other.execute("UPDATE customer SET " + theirs + "; INSERT INTO customer VALUES (2, 0, 'new')");
             inOneTransaction(ours);
             assertRejected(customer);
@@ -393,9 +413,35 @@ class JpaEvidenceTest extends BillingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"update Invoice set paid = true", "jdbc SELECT FROM customer FOR UPDATE"})
+    void aLaterClaimExcusesNoValueThatItDoesNotAssign(String firstWrite) {
+        Customer customer = find();
+        other.execute("UPDATE customer SET status = 'cancelled'");
+        inOneTransaction(
+                firstWrite
+                        + "; update Customer set status = 'claimed' where status = 'new'; jdbc UPDATE customer SET deleted = false");
+        customer.status = "done";
+        assertRejected(customer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnconditionalClaimCountsOnlyWhileTheReadingSessionIsOpen(boolean isLocked) {
+        Customer ofEarlierTask = find();
+        Customer own = inRequest(() -> {
+            Customer customer = find();
+            (isLocked ? locked : unlocked).call(null, () -> bulk("update Customer set status = 'claimed'"));
+            return customer;
+        });
+        ofEarlierTask.status = "done";
+        assertRejected(ofEarlierTask);
+        assertFinishes(own);
+    }
+
     @Test
     void anUpdateUnderAnotherLockBesideAClaimHidesNoOtherWriter() {
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         other.execute("UPDATE customer SET status = 'claimed'; INSERT INTO customer VALUES (2, 0, 'new')");
         unlocked.call(
                 null,
@@ -573,7 +619,7 @@ class JpaEvidenceTest extends BillingTest {
     @Test
     void aClaimMayBindValuesOfSeveralTypes() {
         for (String status : new String[] {null, "", "it's  [\"é\"],\n status = ? /* \\ */"}) {
-            Customer customer = find();
+            Customer customer = findInOpenSession();
             unlocked.call(
                     null, () -> entities.createQuery("update Customer set status = ?1, balance = ?2, modified = ?3")
                             .setParameter(1, status)
@@ -635,6 +681,13 @@ class JpaEvidenceTest extends BillingTest {
             return save(customer);
         });
         assertThat(find().status).isEqualTo("done");
+    }
+
+    @Test
+    void aClaimMayTestAnotherOfItsColumns() {
+        Customer customer = find();
+        bulk("update Customer set status = 'claimed', balance = 1 where balance = 0");
+        assertFinishes(customer);
     }
 
     @Test
@@ -773,7 +826,7 @@ class JpaEvidenceTest extends BillingTest {
                 "WITH due AS (SELECT id FROM customer FOR UPDATE SKIP LOCKED) UPDATE customer c SET status = 'claimed' FROM due WHERE c.id = due.id"
             })
     void aClaimedRowIsSavedOnAnotherThread(String claim) {
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         bulk(claim);
         customer.status = "done";
         onNewThread(() -> save(customer));
@@ -783,7 +836,7 @@ class JpaEvidenceTest extends BillingTest {
     @ParameterizedTest
     @ValueSource(strings = {"status = 'cancelled'", "balance = balance + 1", "balance = 0, status = 'claimed twice'"})
     void aClaimHidesNoOtherWriter(String change) {
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         bulk("update Customer set status = 'claimed', balance = balance + 1");
         other.execute("UPDATE customer SET " + change);
         customer.status = "done";
@@ -792,7 +845,7 @@ class JpaEvidenceTest extends BillingTest {
 
     @Test
     void aClaimMayReturnRows() {
-        Customer customer = find();
+        Customer customer = findInOpenSession();
         unlocked.call(null, () -> entities.createNativeQuery("UPDATE customer SET status = 'claimed' RETURNING id")
                 .getResultList());
         customer.status = "done";
@@ -951,7 +1004,7 @@ class JpaEvidenceTest extends BillingTest {
     @Test
     void longValuesAreChecked() {
         other.execute("UPDATE customer SET status = repeat('a', 99); UPDATE product SET image = 'a'");
-        List<Object> both = List.of(find(), entities.find(Product.class, 1L));
+        List<Object> both = List.of(findInOpenSession(), entities.find(Product.class, 1L));
         both.forEach(JpaEvidenceTest::save);
         bulk("update Customer set status = 'claimed'");
         other.execute("UPDATE customer SET status = repeat('b', 99); UPDATE product SET image = 'b'");

@@ -58,6 +58,7 @@ final class TrialRestore {
             ReplicatedState other = machine.anotherState();
             if (!alreadyHolds(other, current)) {
                 machine.readInto(other, current.open());
+                warnIfChanged(current);
                 // Before the first entry, a cut only shows the kind of the state.
                 isDue = machine.index() == 0;
             } else if (!hasWarned) {
@@ -76,12 +77,24 @@ final class TrialRestore {
 
     /** A {@code readState} that appends would double a shared collection. If both are merely in their initial state, the next snapshot is tried. */
     private boolean alreadyHolds(ReplicatedState other, HeldBytes current) {
-        if (machine.index() == 0 || current.size() <= MAX_EMPTY_BYTES) {
-            return false;
+        return machine.index() > 0 && current.size() > MAX_EMPTY_BYTES && writes(other, current);
+    }
+
+    /** A store that is tiny or only partly shared is not detected before the trial. This is no proof, since {@code writeState} need not repeat its bytes. */
+    private void warnIfChanged(HeldBytes before) {
+        if (machine.index() > 0 && !writes(machine.state(), before)) {
+            LOG.warn(
+                    "the live {} writes other bytes after a trial of readState on a new object, at index {}. If they share a store, its data is"
+                            + " wrong now: let the supplier of the state create a new store at each call, and check the data",
+                    machine.state().getClass().getName(),
+                    machine.index());
         }
+    }
+
+    private boolean writes(ReplicatedState state, HeldBytes current) {
         SpillingOutput written = SpillingOutput.onlySmall();
         try {
-            machine.write(other, new DataOutputStream(written));
+            machine.write(state, new DataOutputStream(written));
             HeldBytes bytes = written.small().orElseGet(HeldBytes::new);
             return bytes.size() == current.size()
                     && Arrays.equals(bytes.open().readAllBytes(), current.open().readAllBytes());

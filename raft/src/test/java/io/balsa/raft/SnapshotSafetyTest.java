@@ -3,6 +3,9 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.port.Health;
 import io.balsa.raft.port.StateMachine;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** A snapshot never harms its state, and one that fails is a warning. */
 @Tag("slow")
@@ -167,6 +171,25 @@ class SnapshotSafetyTest extends GroupFixture {
         get(group.snapshotNow());
 
         assertThat(shared.size()).isEqualTo(100);
+    }
+
+    @Test
+    void aTrialThatChangesTheLiveStateIsLogged() throws Exception {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(TrialRestore.class);
+        lines.start();
+        logger.addAppender(lines);
+        open.add(() -> logger.detachAppender(lines));
+        ByteArrayOutputStream shared = new ByteArrayOutputStream();
+        RaftGroup<?> group = start(new Members("n1").builder("n1", data).state(() -> new Appender(shared)));
+        get(group.propose(COMMAND));
+        get(group.snapshotNow());
+
+        await(() -> {
+            synchronized (lines) {
+                return lines.list.toString().contains("Appender writes other bytes");
+            }
+        });
     }
 
     @ParameterizedTest

@@ -56,6 +56,8 @@ abstract class GroupDescription<B extends GroupDescription<B>> {
     GroupDescription(String nodeId, String clusterId) {
         this.settings = new NodeSettings(nodeId, clusterId);
         this.id = settings.id;
+        settings.withRemedy = failure -> HostDamage.withRemedy(
+                failure, "restore a backup; or, while a majority of the members is intact, " + wayOut());
     }
 
     abstract B self();

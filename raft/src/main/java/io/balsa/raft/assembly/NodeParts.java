@@ -207,7 +207,12 @@ public final class NodeParts implements AutoCloseable {
         transport.listen();
         // Must come before the node starts, because the transport sends the mark to each peer when it connects.
         data.directory().ifPresent(directory -> transport.marked(probedWith.orElseGet(directory::markStart)));
-        NodeData.Storage storage = data.openStorage(parts, settings.logStorage);
+        NodeData.Storage storage;
+        try {
+            storage = data.openStorage(parts, settings.logStorage);
+        } catch (RuntimeException failure) {
+            throw settings.withRemedy.apply(failure);
+        }
         data.directory().ifPresent(directory -> kind.check(directory.path(), storage.log(), storage.snapshots()));
         NodeId id = data.id();
         MemberPolicy policy = new MemberPolicy(

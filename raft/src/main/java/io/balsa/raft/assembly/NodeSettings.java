@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The settings that each node has, whatever state it replicates: its members, its data and its address. The builders for applications
@@ -45,6 +46,8 @@ public final class NodeSettings {
     public SettingNames names = SettingNames.JAVA;
     /** For messages. */
     public MemberCommands commands = MemberCommands.TOOL;
+    /** Adds the remedy to a failure to open the log, the vote or the snapshots. */
+    public UnaryOperator<RuntimeException> withRemedy = UnaryOperator.identity();
     /** Whether the thread of the node may run continuations of the application. */
     public boolean quickContinuations;
 

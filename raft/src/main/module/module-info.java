@@ -9,6 +9,8 @@ module io.balsa.raft {
     requires jdk.unsupported;
     requires org.agrona;
     requires org.slf4j;
+    // Tells garbage from the rest of the heap.
+    requires static java.management;
     // Of TLS. A module that uses TlsOptions requires it too.
     requires static io.netty.handler;
     // Of nodes on Linux.

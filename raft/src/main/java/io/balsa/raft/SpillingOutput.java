@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongPredicate;
 
 /** Holds the output of a state in memory up to a bound, and streams it to the disk beyond that. Closing it does nothing, as for {@link HeldBytes}. */
 final class SpillingOutput extends OutputStream {
     /** A snapshot up to this size never waits for the disk. */
     static final int SMALL_BYTES = 4 << 20;
 
-    /** What the snapshots of a process may hold beyond that: a sixteenth of the heap, in units of {@link #SMALL_BYTES}. */
+    /** What the snapshots of a process may hold beyond that even in a tight heap: a sixteenth of the heap, in units of {@link #SMALL_BYTES}. */
     static final Semaphore HEAP_SHARE =
             new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16 / SMALL_BYTES));
 
@@ -22,6 +23,7 @@ final class SpillingOutput extends OutputStream {
     }
 
     private final Semaphore share;
+    private final LongPredicate fitsHeap;
     private final Disk disk;
     private HeldBytes held = new HeldBytes();
     private int capacity = SMALL_BYTES;
@@ -32,7 +34,9 @@ final class SpillingOutput extends OutputStream {
     /** Kept, since bytes are missing even if the application swallows the exception. */
     private IOException failure;
 
-    SpillingOutput(Semaphore share, Disk disk) {
+    /** @param fitsHeap whether so many bytes may stay in memory although the share is used up */
+    SpillingOutput(Semaphore share, LongPredicate fitsHeap, Disk disk) {
+        this.fitsHeap = fitsHeap;
         this.share = share;
         this.disk = disk;
     }
@@ -48,7 +52,7 @@ final class SpillingOutput extends OutputStream {
     }
 
     private static SpillingOutput bounded(int permits) {
-        return new SpillingOutput(new Semaphore(permits), () -> {
+        return new SpillingOutput(new Semaphore(permits), bytes -> false, () -> {
             throw new IOException("the state is too large for a trial restore");
         });
     }
@@ -80,6 +84,8 @@ final class SpillingOutput extends OutputStream {
         isSmall = false;
         if (!hasSpilled && share.tryAcquire()) {
             permits++;
+            capacity = SMALL_BYTES;
+        } else if (!hasSpilled && fitsHeap.test(held.size() + SMALL_BYTES)) {
             capacity = SMALL_BYTES;
         } else {
             hasSpilled = true;

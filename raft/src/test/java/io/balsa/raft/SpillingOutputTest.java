@@ -25,7 +25,7 @@ class SpillingOutputTest {
         byte[] bytes = new byte[bound + 600_000];
         new Random(1).nextBytes(bytes);
         Semaphore share = new Semaphore(permits);
-        SpillingOutput output = new SpillingOutput(share, () -> disk);
+        SpillingOutput output = new SpillingOutput(share, size -> false, () -> disk);
 
         output.write(bytes, 0, bound);
         assertThat(disk.size()).isZero();
@@ -41,8 +41,20 @@ class SpillingOutputTest {
     }
 
     @Test
+    void aSpareHeapHoldsMoreThanTheShare() throws IOException {
+        Semaphore share = new Semaphore(0);
+        SpillingOutput output = new SpillingOutput(share, size -> size <= 2L * SMALL, () -> disk);
+
+        output.write(new byte[2 * SMALL]);
+        assertThat(disk.size()).isZero();
+        output.write(0);
+        assertThat(disk.size()).isEqualTo(2 * SMALL);
+        assertThat(share.availablePermits()).isZero();
+    }
+
+    @Test
     void aFailureThatTheStateSwallowsStillFailsTheSnapshot() {
-        SpillingOutput output = new SpillingOutput(new Semaphore(0), () -> {
+        SpillingOutput output = new SpillingOutput(new Semaphore(0), size -> false, () -> {
             throw new IOException("disk full");
         });
         assertThatThrownBy(() -> output.write(new byte[SMALL + 1])).hasMessage("disk full");

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.HeldLocks;
+import io.balsa.lock.LockLostException;
 import io.balsa.lock.LockNotAcquiredException;
 import io.balsa.lock.LockScope;
 import io.balsa.raft.client.ApplicationThreads;
@@ -184,7 +185,11 @@ final class LockInterceptor implements MethodInterceptor {
                         return work;
                     }));
             call.exceptionally(failure -> {
-                granted.completeExceptionally(failure);
+                // The running work is the function above, not the method. Its permit reports that loss.
+                if (!(Futures.unwrap(failure) instanceof LockLostException lost
+                        && lost.outcome() == LockLostException.Outcome.RUNNING)) {
+                    granted.completeExceptionally(failure);
+                }
                 return null;
             });
             running.works()

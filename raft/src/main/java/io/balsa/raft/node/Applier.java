@@ -496,7 +496,7 @@ final class Applier implements Task {
     /** On a follower no client waits for the entries, so the log can write the next ones first. */
     @Override
     public boolean mayWait() {
-        return serving.get() == 0 && waitingReads == 0 && proposals.isEmpty();
+        return serving.get() == 0 && waitingReads == 0 && proposals.isEmpty() && !readers.isDraining();
     }
 
     /** Ends the reads that are parked, so that the state machine forgets them. */

@@ -143,6 +143,19 @@ class ApplierTest {
         assertThat(applier.mayWait()).as("a read waits for its index").isFalse();
     }
 
+    @Test
+    void theApplierMayNotWaitWhileItKeepsSharedReadersOut() {
+        int slot = applier.readers().tryEnter();
+        apply(add(1, "a"));
+        applier.readers().leave(slot);
+        assertThat(applier.readers().tryEnter()).isEqualTo(SharedReaders.NO_SLOT);
+        assertThat(applier.mayWait()).isFalse();
+
+        applier.doWork();
+        assertThat(applier.lastApplied()).isEqualTo(1);
+        assertThat(applier.mayWait()).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void readsOfOneIndexAreServedTogetherEachByItsOwnQuery(boolean isApplied) {

@@ -1,6 +1,7 @@
 package io.balsa.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.bench.cluster.ServerJar;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +87,9 @@ class BenchmarksTest {
             parts.SnapshotBenchmark.install         | megabytes=1                                              | rate
             parts.ChoiceBenchmark                   |                                                          |
             parts.ReadBenchmark                     | outstanding=16                                           |
+            parts.ReadBenchmark                     | outstanding=16 library=balsa-group member=FOLLOWER consistency=LEASE durability=MEMORY |
+            calls.ReadRateBenchmark.sixteenCallers  | call=READ_SHARED,LOCKED_MAP member=LEADER consistency=LOCAL writePercent=5 |
+            calls.RoundTripBenchmark.oneCaller      | call=READ,REMOTE_GET member=FOLLOWER consistency=LINEARIZABLE roundTripMillis=2 | max
             parts.ElectionBenchmark                 |                                                          |
             parts.FailoverBenchmark                 |                                                          |
             cap.ConvergenceBenchmark                | instances=100                                            | sentMegabytes
@@ -104,6 +109,7 @@ class BenchmarksTest {
             discovery.LocalCopyBenchmark            | instances=10                                             |
             """)
     void aBenchmarkGivesItsFigures(String benchmark, String parameters, String figures) throws Exception {
+        assumeTrue(OS.LINUX.isCurrentOs() || !benchmark.contains("RoundTrip"), "only Linux has 127.0.0.2 by default");
         Collection<RunResult> results = run(benchmark, words(parameters));
         assertThat(results).isNotEmpty().allSatisfy(result -> {
             assertThat(result.getPrimaryResult().getScore()).isPositive();
@@ -126,7 +132,7 @@ class BenchmarksTest {
                 .addProfiler(LatencyProfiler.class)
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT);
-        if (benchmark.matches("(cluster|keyvalue|lock)\\..*")) {
+        if (benchmark.matches("(calls|cluster|keyvalue|lock)\\..*")) {
             // Not for a fixed time, which a busy machine may need for a single operation.
             options.mode(Mode.SingleShotTime).measurementBatchSize(100);
         }

@@ -1,5 +1,6 @@
 package io.balsa.bench.balsa;
 
+import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.peer.Deadline;
 import io.balsa.bench.replication.ReplicationGroup;
 import io.balsa.bench.replication.Setting;
@@ -31,13 +32,21 @@ public final class EmbeddedGroup implements ReplicationGroup {
      */
     public static EmbeddedGroup start(Setting setting, boolean onLeader, Consumer<RaftGroup.Builder<?>> options)
             throws Exception {
+        return start(setting, onLeader, options, new DelayedLinks(0));
+    }
+
+    /** Starts members that reach each other through the links. */
+    public static EmbeddedGroup start(
+            Setting setting, boolean onLeader, Consumer<RaftGroup.Builder<?>> options, DelayedLinks links)
+            throws Exception {
         EmbeddedGroup group = new EmbeddedGroup();
         try {
             List<Integer> ports = LocalPorts.free(setting.nodes());
             List<RaftGroup<Counter>> started = new ArrayList<>();
             for (int i = 1; i <= setting.nodes(); i++) {
                 RaftGroup.Builder<Counter> description = describe(setting, ports, "n" + i);
-                options.accept(description);
+                links.relay(ports.get(i - 1), ports.get(i - 1));
+                options.accept(description.listenHost(links.listenHost()));
                 RaftGroup<Counter> member = description.start();
                 group.members.push(member);
                 started.add(member);
@@ -63,6 +72,11 @@ public final class EmbeddedGroup implements ReplicationGroup {
         return setting.durability() == Durability.MEMORY
                 ? member.inMemory()
                 : member.dataDirectory(setting.directory().resolve(id));
+    }
+
+    /** The member that takes the calls. */
+    public RaftGroup<?> member() {
+        return proposer;
     }
 
     @Override

@@ -57,7 +57,8 @@ public final class BenchCommand implements Callable<Integer> {
         @Option(
                 names = "--preset",
                 paramLabel = "NAME",
-                description = "comparison (the default), one-caller, peers, latency, groups or components.")
+                description =
+                        "comparison (the default), one-caller, reads, round-trips, peers, latency, groups or components.")
         private String preset;
 
         @Option(names = "--quick", description = "Raft beside the strongest peers, in short trials.")

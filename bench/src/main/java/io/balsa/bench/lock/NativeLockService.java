@@ -1,5 +1,6 @@
 package io.balsa.bench.lock;
 
+import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.cluster.ServerCluster;
 import io.balsa.lock.DistributedLock;
 import io.balsa.lock.LockOptions;
@@ -17,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Three nodes of Balsa: servers with the jar that users run, or embedded in this JVM. */
-final class NativeLockService implements LockService {
+public final class NativeLockService implements LockService {
     private final List<Session> sessions = new ArrayList<>();
     private final List<CoordinationNode> nodes = new ArrayList<>();
     private ServerCluster servers;
@@ -32,6 +33,11 @@ final class NativeLockService implements LockService {
     }
 
     static NativeLockService embedded(Path directory, Role caller) throws IOException {
+        return embedded(directory, caller, new DelayedLinks(0));
+    }
+
+    /** Starts nodes that members and remote clients reach through the links. Sessions open on a node with the caller's role. */
+    public static NativeLockService embedded(Path directory, Role caller, DelayedLinks links) throws IOException {
         NativeLockService service = new NativeLockService();
         List<Integer> ports = LocalPorts.free(3);
         service.caller = caller;
@@ -40,7 +46,11 @@ final class NativeLockService implements LockService {
             for (int member = 0; member < ports.size(); member++) {
                 node.member("n" + member, "127.0.0.1:" + ports.get(member));
             }
-            service.nodes.add(node.start());
+            int clientPort = LocalPorts.free();
+            links.relay(clientPort, clientPort);
+            links.relay(ports.get(i), ports.get(i));
+            service.nodes.add(
+                    node.listenHost(links.listenHost()).clientPort(clientPort).start());
         }
         service.nodes.forEach(node -> node.awaitReady(Duration.ofMinutes(2)));
         return service;

@@ -12,8 +12,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import io.balsa.bench.DelayedLinks;
 import io.balsa.bench.replication.Setting;
 import io.balsa.bench.replication.Setting.Durability;
 import io.balsa.raft.assembly.LocalPorts;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -53,6 +56,13 @@ final class SofaJRaftProduct extends PeerProduct {
 
     @Override
     PeerGroup.Replicator start(Setting setting, OpenParts parts) throws Exception {
+        return replicator(startNodes(setting, ReadOnlyOption.ReadOnlySafe, new DelayedLinks(0), parts)
+                .get(0));
+    }
+
+    /** Returns the nodes with their leader first. */
+    static List<Node> startNodes(Setting setting, ReadOnlyOption reads, DelayedLinks links, OpenParts parts)
+            throws Exception {
         Configuration members = membersAt(LocalPorts.free(setting.nodes()));
         List<Node> nodes = new ArrayList<>();
         CompletableFuture<PeerId> elected = new CompletableFuture<>();
@@ -60,9 +70,14 @@ final class SofaJRaftProduct extends PeerProduct {
             Path directory = Files.createDirectories(setting.directory().resolve("n" + (nodes.size() + 1)));
             NodeOptions options = options(setting.durability(), members, directory);
             options.setFsm(new Counter(member, elected));
-            nodes.add(startNode(member, options, parts));
+            options.getRaftOptions().setReadOnlyOptions(reads);
+            // Its server binds all addresses, so it can't share a port with its relay.
+            int port = links.hasDelay() ? LocalPorts.free() : member.getPort();
+            links.relay(member.getPort(), port);
+            nodes.add(startNode(member, new PeerId(links.listenHost(), port), options, parts));
         }
-        return replicator(awaitLeader(elected, nodes));
+        Collections.swap(nodes, 0, nodes.indexOf(awaitLeader(elected, nodes)));
+        return nodes;
     }
 
     /** Must be the first call to SOFAJRaft. */
@@ -117,7 +132,12 @@ final class SofaJRaftProduct extends PeerProduct {
     }
 
     static Node startNode(PeerId member, NodeOptions options, OpenParts parts) {
-        RaftGroupService service = new RaftGroupService("bench", member, options, server(member, options, parts));
+        return startNode(member, member, options, parts);
+    }
+
+    private static Node startNode(PeerId member, PeerId listenAddress, NodeOptions options, OpenParts parts) {
+        RaftGroupService service =
+                new RaftGroupService("bench", member, options, server(listenAddress, options, parts));
         parts.add(() -> {
             service.shutdown();
             service.join();

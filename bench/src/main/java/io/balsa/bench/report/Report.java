@@ -91,10 +91,21 @@ public record Report(String section, Figures figures, Map<String, String> facts)
     }
 
     private Optional<String> sectionIn(Path page) throws IOException {
-        String text = Files.isRegularFile(page) ? Files.readString(page) : "";
+        return Files.isRegularFile(page) ? sectionIn(textOf(page)) : Optional.empty();
+    }
+
+    private Optional<String> sectionIn(String text) {
         return Stream.of(section, section.equals(COMPARISON) ? SUMMARY : section.replace("as-users", ANY_RESULTS))
                 .filter(name -> between(name).matcher(text).find())
                 .findFirst();
+    }
+
+    /** The page of tables gets a new section for a preset's first run. */
+    private String textOf(Path page) throws IOException {
+        String text = Files.readString(page);
+        return page.endsWith("benchmarks.md") && sectionIn(text).isEmpty()
+                ? text + "\n## Preset " + section + "\n\n<!-- " + section + ": begin --><!-- " + section + ": end -->\n"
+                : text;
     }
 
     /** Replaces this run's section and its chart. A page describes one version, so it omits an earlier build. */
@@ -117,7 +128,7 @@ public record Report(String section, Figures figures, Map<String, String> facts)
                 Chart.draw(shown.rows).source() + "\n");
         String chart = "![The results as bars](" + image + ")\n\n";
         String text = fill(
-                Files.readString(page),
+                textOf(page),
                 name,
                 name.equals(SUMMARY)
                         ? Tables.summary(shown).markdown(false) + Tables.MARKS + "\n\n" + run + chart

@@ -155,6 +155,22 @@ class ReportTest {
     }
 
     @Test
+    void theFirstRunOfAPresetAddsItsSection() throws IOException {
+        Path manual = Files.writeString(directory.resolve("performance.md"), "# Performance\n");
+        Path details = Files.writeString(directory.resolve("benchmarks.md"), "# Tables\n");
+        Report reads = new Report("reads", figures, Map.of());
+
+        reads.publish(manual);
+        reads.publish(manual);
+
+        assertThat(manual).hasContent("# Performance");
+        assertThat(Files.readString(details))
+                .startsWith("# Tables")
+                .containsOnlyOnce("## Preset reads")
+                .containsOnlyOnce("(images/reads.svg)");
+    }
+
+    @Test
     void theManualAndReadmeTakeTheResults() throws IOException {
         Path readme = Files.copy(Path.of("../README.md"), directory.resolve("README.md"));
         Path manual = Files.copy(

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.port.LeaderHint;
 import io.balsa.server.CommandFailure;
+import io.balsa.server.ExitCode;
 import io.balsa.server.Subcommands;
 import io.balsa.server.json.JsonObject;
 import java.util.Optional;
@@ -40,7 +41,15 @@ public final class LeaderCommand {
         long termBefore = ClusterStatus.ask(cluster).term();
         new Administration(cluster).perform((client, timeout) -> client.transferLeadership(to, timeout));
         Optional<NodeId> leader = awaitLeader(cluster, to, termBefore, endNanos);
-        output.print(new JsonObject().with("done", true).with("leader", leader.orElse(null)), line(to, leader));
+        Optional<NodeId> loser = to.filter(id -> leader.isPresent() && !isSameName(leader, to));
+        output.print(
+                new JsonObject().with("done", loser.isEmpty()).with("leader", leader.orElse(null)),
+                line(leader, loser));
+        if (loser.isPresent()) {
+            throw new CommandFailure(
+                    ExitCode.NOT_APPLIED,
+                    loser.get() + " is not the leader after the transfer; check it with `balsa health`, and retry");
+        }
     }
 
     /** The old leader steps down as soon as another node stands for election, which wins a moment later. */
@@ -65,11 +74,10 @@ public final class LeaderCommand {
         return leader.map(NodeId::name).equals(wanted.map(NodeId::name));
     }
 
-    private static String line(Optional<NodeId> wanted, Optional<NodeId> leader) {
+    private static String line(Optional<NodeId> leader, Optional<NodeId> loser) {
         if (leader.isEmpty()) {
             return "the leader has handed over; the new leader is not known yet: run balsa status to see it";
         }
-        boolean asWanted = wanted.isEmpty() || isSameName(leader, wanted);
-        return leader.get() + " leads now" + (asWanted ? "" : ", not " + wanted.get());
+        return leader.get() + " leads now" + loser.map(id -> ", not " + id).orElse("");
     }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -227,7 +228,7 @@ public final class ReplacedReplicas {
         try {
             StoreDirectory.delete(discarded);
             List<Path> spare = findSpare(group);
-            long spareBytes = spare.stream().mapToLong(StoreDirectory::sizeOf).sum();
+            long spareBytes = diskUsageOf(spare);
             for (Path copy : spare) {
                 long missingBytes = usableBytes - space.usableBytes().getAsLong();
                 if (missingBytes <= 0 || missingBytes > spareBytes) {
@@ -247,6 +248,17 @@ public final class ReplacedReplicas {
             LOG.warn("can't free space in {}", directoryOf(group), e);
         }
         return hasDeleted;
+    }
+
+    /** Counts a file once, although a store's checkpoints may have hard links to it. */
+    private static long diskUsageOf(List<Path> copies) throws IOException {
+        Map<Object, Long> sizes = new HashMap<>();
+        for (Path copy : copies) {
+            for (Map.Entry<Path, Long> file : StoreDirectory.fileSizes(copy).entrySet()) {
+                sizes.put(PlatformFiles.identityOf(file.getKey()), file.getValue());
+            }
+        }
+        return sizes.values().stream().mapToLong(size -> size).sum();
     }
 
     /** Oldest first. If none is marked as served, the oldest stays: only restored replicas get that marker. */

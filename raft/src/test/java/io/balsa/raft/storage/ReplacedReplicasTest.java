@@ -177,6 +177,21 @@ class ReplacedReplicasTest {
     }
 
     @Test
+    void aCopyStaysIfOnlyItsHardLinksMakeItLookLargeEnough() throws IOException {
+        replace("used served");
+        Path earlier = host.resolve("replaced/group-a/earlier");
+        Path table = Files.write(earlier.resolve("table"), new byte[1000]);
+        long bytes = StoreDirectory.sizeOf(earlier);
+        Files.createLink(earlier.resolve("table-of-checkpoint"), table);
+        SpareCopies spare = replaced.spareOf("a", () -> true);
+
+        spare.free(usableBytes + bytes + 1);
+        assertThat(earlier).exists();
+        spare.free(usableBytes + bytes);
+        assertThat(earlier).doesNotExist();
+    }
+
+    @Test
     void aPartialCopyIsDeletedAndGivingUpTheReplicaClearsTheProblem() throws IOException {
         replace("used");
         createReplica("used");

@@ -64,6 +64,22 @@ class GroupVerificationTest extends GroupFixture {
     }
 
     @Test
+    @Tag("full")
+    void eachMemberVerifiesOnAnInterruptedThreadAndAgain() throws Exception {
+        for (RaftGroup<Store> member : startAll(0)) {
+            Thread.currentThread().interrupt();
+            CompletableFuture<Verification> first = member.verify(TIMEOUT);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(get(first).isConsistent()).isTrue();
+
+            get(member.propose(command("tea")));
+            Verification second = get(member.verify(TIMEOUT));
+            assertThat(second.isConsistent()).isTrue();
+            assertThat(second.index()).isGreaterThan(get(first).index());
+        }
+    }
+
+    @Test
     void commandsProceedBesideADigestAndCallsShareIt() throws Exception {
         CountDownLatch gate = newGate();
         fault = digest -> {

@@ -245,6 +245,12 @@ class HostAdministrationTest {
         interrupted(() -> host.start("a", Words::new));
         group.close();
         assertThat(tea(id)).isEqualTo("1");
+        replica(id, "a").close();
+        interrupted(() -> {
+            try (RaftGroup<?> machine = host.startMachine("a", new ReplicatedStateMachine<>(Words::new))) {
+                machine.propose(Words.command("tea=1")).join();
+            }
+        });
         interrupted(host::close);
         interrupted(() -> assertThat(open(id).group("a", Words.class)).isPresent());
         host.close();

@@ -502,6 +502,8 @@ class HostCommandsTest {
                 "member remove n3 --group=a -> n1 n2",
                 addN3 + " -> n1 n2 n3",
                 "member promote n3 --group=a -> n1 n2 n3",
+                "member update n3 " + address("n3") + " --group=a -> n1 n2 n3",
+                "backup save --group=a " + data.resolve("one.backup") + " -> n1 n2 n3",
                 "member remove n3 --group=a -> n1 n2",
                 "host drain n3 -> n1 n2",
                 "host add n3 " + address("n3") + " -> n1 n2",
@@ -510,7 +512,8 @@ class HostCommandsTest {
                 "host add n3 " + address("n3") + " -> n1 n2",
                 addN3 + " -> n1 n2 n3",
                 "member replace n2 n3 --group=a -> n1 n3",
-                "host replace n3 --with=n2 -> n1 n2")) {
+                "host replace n3 --with=n2 -> n1 n2",
+                "backup save --all-groups " + data + " -> n1 n2")) {
             String[] cells = row.split(" -> ", -1);
             for (int round = 0; round < 2; round++) {
                 balsa(cells[0], "node", address(asked)).succeeded();
@@ -522,5 +525,24 @@ class HostCommandsTest {
                         .containsExactly(cells[1].split(" ", -1));
             }
         }
+        assertThat(data.resolve("one.backup")).isNotEmptyFile();
+        assertThat(data.resolve("a.backup")).isNotEmptyFile();
+    }
+
+    @Test
+    @Tag("full")
+    void abandonWorksAfterAddAndIsRepeatable() throws IOException {
+        for (String asked : List.of("n1", "n2")) {
+            open("n4");
+            balsa("host add n4 " + address("n4"), "node", address(asked)).succeeded();
+            assertThat(hosts.get(asked).hosts().list()).contains("n4");
+            hosts.remove("n4").close();
+            StoreDirectory.delete(data.resolve("n4"));
+            for (int round = 0; round < 2; round++) {
+                balsa("host abandon --yes n4", "node", address(asked)).succeeded();
+                assertThat(hosts.get(asked).hosts().list()).containsExactlyElementsOf(THREE);
+            }
+        }
+        increment();
     }
 }

@@ -30,7 +30,6 @@ class WallClockTest {
 
     /** These classes only wait for events in this process, and measure no lease. */
     private static final Set<String> THOSE_THAT_ONLY_WAIT = Set.of(
-            "CallerReads",
             "NodeTasks",
             "Futures",
             "SessionThreads",

@@ -5,6 +5,7 @@ import io.balsa.raft.port.ClientResponse;
 import io.balsa.raft.port.Exclusion;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.ReadConsistency;
+import io.balsa.raft.port.SystemClock;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -93,13 +94,13 @@ final class CallerReads {
             return query.get();
         }
         rejectDeadlock(readers.isExcludedByCurrentThread());
-        long deadlineNanos = System.nanoTime() + Math.max(timeoutNanos, MIN_GATE_NANOS);
+        long deadlineNanos = SystemClock.INSTANCE.nanoTime() + Math.max(timeoutNanos, MIN_GATE_NANOS);
         SharedReaders.Ticket ticket = readers.new Ticket();
         try {
             readers.enqueue(ticket);
             while (!ticket.isAdmitted()) {
                 requireServing();
-                long remainingNanos = deadlineNanos - System.nanoTime();
+                long remainingNanos = deadlineNanos - SystemClock.INSTANCE.nanoTime();
                 if (remainingNanos <= 0) {
                     throw new Unserved("it timed out behind a command, a snapshot or another read; see health()");
                 }
@@ -120,18 +121,18 @@ final class CallerReads {
             throws Unserved, InterruptedException {
         rejectDeadlock(readers.isExcludedByCurrentThread() || readers.includesCurrentThread());
         long remainingNanos = Math.max(0, timeoutNanos);
-        long deadlineNanos = System.nanoTime() + remainingNanos;
+        long deadlineNanos = SystemClock.INSTANCE.nanoTime() + remainingNanos;
         long backoffNanos = POLL_NANOS;
         ClientResponse response;
         do {
             requireServing();
             response = attempt(consistency, minIndex, remainingNanos);
             if (response instanceof ClientResponse.Answer) {
-                return deadlineNanos - System.nanoTime();
+                return deadlineNanos - SystemClock.INSTANCE.nanoTime();
             }
-            TimeUnit.NANOSECONDS.sleep(Math.min(backoffNanos, deadlineNanos - System.nanoTime()));
+            TimeUnit.NANOSECONDS.sleep(Math.min(backoffNanos, deadlineNanos - SystemClock.INSTANCE.nanoTime()));
             backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
-            remainingNanos = deadlineNanos - System.nanoTime();
+            remainingNanos = deadlineNanos - SystemClock.INSTANCE.nanoTime();
         } while (remainingNanos > 0);
         throw new Unserved("it timed out; "
                 + (response instanceof ClientResponse.Busy busy ? busy.reason() : machinery.readiness.why()));
@@ -173,7 +174,7 @@ final class CallerReads {
     /** Waits for the queries that still run on a stopped node, and returns whether there are none. */
     boolean awaitIdle(long deadlineNanos) {
         while (!readers.isEmpty()) {
-            if (deadlineNanos - System.nanoTime() <= 0
+            if (deadlineNanos - SystemClock.INSTANCE.nanoTime() <= 0
                     || readers.includesCurrentThread()
                     || Thread.currentThread().isInterrupted()) {
                 return false;

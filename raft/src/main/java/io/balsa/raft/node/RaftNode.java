@@ -32,6 +32,7 @@ import io.balsa.raft.port.ReadConsistency;
 import io.balsa.raft.port.Responses;
 import io.balsa.raft.port.SnapshotStorage;
 import io.balsa.raft.port.StateMachine;
+import io.balsa.raft.port.SystemClock;
 import io.balsa.raft.port.Transport;
 import io.balsa.raft.threads.TaskRunner;
 import java.time.Duration;
@@ -477,7 +478,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
             stop("the node was closed");
             machinery.health.close();
             long millis = description.stateMachine instanceof HostedMachine ? HOSTED_JOIN_MILLIS : JOIN_MILLIS;
-            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+            long deadlineNanos = SystemClock.INSTANCE.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
             boolean ended = machinery.tasks.join(millis) && driver.hardStates().await(millis);
             ended &= callerReads.awaitIdle(deadlineNanos);
             closeQuietly("transport", description.transport);

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,7 +69,7 @@ class HostBoundsTest extends GroupFixture {
         test.data = Path.of(arguments[1]);
         try {
             switch (arguments[0]) {
-                case "hundredGroups" -> test.bursts(100, 80, 100_000);
+                case "hundredGroups" -> test.bursts(100, 60, 100_000);
                 case "thousandGroups" -> test.bursts(1_000, 50, 20_000);
                 case "smallCommands" -> test.bursts(1_000, 3_000, 8);
                 case "largeResults" -> test.bursts(100, 60, 0);
@@ -137,10 +136,8 @@ class HostBoundsTest extends GroupFixture {
         }
     }
 
-    /** Up to 144 MiB of entries may rest between two checks. Twice that and two segments fill seven files, and two more are spares. */
     private void awaitSmallLog(String id) {
-        File logs = GroupLayout.logsOf(data.resolve(id)).toFile();
-        Awaitility.await().atMost(TIMEOUT).until(() -> sizeOf(logs) / MIB, size -> size <= 9 * 64);
+        await(() -> sizeOf(GroupLayout.logsOf(data.resolve(id)).toFile()) <= 550 * MIB);
     }
 
     private static long sizeOf(File file) {

@@ -37,7 +37,7 @@ final class HostBounds {
         // Each bound has a row in docs/limits.md.
         bound(
                 "logs",
-                LogRetention.HOST_BYTES,
+                Reclaimer.limitToRestWithin(LogRetention.HOST_BYTES),
                 node -> node.snapshotWriter
                         .map(writer -> writer.retention().chargedBytes(HEAP_BYTES / 16))
                         .orElse(0L),

@@ -75,6 +75,11 @@ final class Reclaimer implements Task {
         this.wakeup = wakeup;
     }
 
+    /** The limit with which the sum rests within a bound, although growth goes unnoticed between two checks. */
+    static long limitToRestWithin(long boundBytes) {
+        return boundBytes / (CHECKS_PER_LIMIT + 1) * CHECKS_PER_LIMIT;
+    }
+
     /**
      * Adds a group. From any thread.
      *

@@ -39,6 +39,19 @@ class ReclaimerTest {
     }
 
     @Test
+    void noGrowthBeyondABoundGoesUnnoticed() {
+        for (long first = 0; first <= 900; first++) {
+            Reclaimer bounded = new Reclaimer(Reclaimer.limitToRestWithin(900), () -> nowNanos, () -> {});
+            int releases = 0;
+            for (long bytes : List.of(first, 901 - first)) {
+                Runnable unused = bounded.add(new Object(), () -> bytes, CompletableFuture::new);
+                releases += bounded.doWork();
+            }
+            assertThat(releases).as("after a check at %d bytes", first).isPositive();
+        }
+    }
+
+    @Test
     void aReleaseThatMeetsAFullHeapIsRetried() {
         Runnable unused = reclaimer.add("large", () -> 2_000, () -> {
             asked.add("large");

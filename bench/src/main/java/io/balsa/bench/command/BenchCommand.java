@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "balsa bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, in about 20 minutes.",
+            "Compares Balsa's locks and registry with Redis, ZooKeeper and Consul, and its Raft library with others, in about 25 minutes.",
             "Other options go to JMH, such as -prof gc or -p outstanding=16. With the name of a benchmark, JMH runs it directly. See bench/README.md."
         })
 public final class BenchCommand implements Callable<Integer> {

@@ -118,11 +118,14 @@ public record Report(String section, Figures figures, Map<String, String> facts)
     }
 
     private void publish(Path page, String name) throws IOException {
-        boolean isReadme = name.equals(SUMMARY) && detailsOf(page).equals(page);
-        String run = (isReadme ? "" : facts.getOrDefault("Run", "") + " ") + facts.getOrDefault("Machine", "") + "\n\n";
         Figures shown = figures.without("before");
-        String image =
-                (isReadme ? "docs/" : "") + "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
+        String machine = facts.getOrDefault("Machine", "") + "\n\n";
+        boolean isReadme = name.equals(SUMMARY) && detailsOf(page).equals(page);
+        if (isReadme) {
+            replace(page, fill(textOf(page), name, SummaryTables.plain(shown) + machine));
+            return;
+        }
+        String image = "images/" + (name.equals(ANY_RESULTS) ? "performance" : section) + ".svg";
         replace(
                 page.toAbsolutePath().resolveSibling(image),
                 Chart.draw(shown.rows).source() + "\n");
@@ -131,7 +134,7 @@ public record Report(String section, Figures figures, Map<String, String> facts)
                 textOf(page),
                 name,
                 name.equals(SUMMARY)
-                        ? Tables.summary(shown).markdown(false) + Tables.MARKS + "\n\n" + run + chart
+                        ? SummaryTables.detailed(shown) + facts.getOrDefault("Run", "") + " " + machine + chart
                         : chart
                                 + Tables.results(shown).markdown(false)
                                 + Tables.findings(shown).markdown(false)

@@ -34,7 +34,6 @@ public final class Tables {
             Map.entry("ratis", "Ratis"),
             Map.entry("aeron-cluster", "Aeron Cluster"),
             Map.entry("microraft", "MicroRaft"));
-    private static final List<String> SUMMARY_COLUMNS = List.of(Figures.BALSA, "redis", "zookeeper", "consul");
 
     /** Figures that every load has, as opposed to a benchmark's own findings. */
     private static final Pattern COMMON = Pattern.compile(String.join(
@@ -105,22 +104,6 @@ public final class Tables {
         return new Table(2, lines);
     }
 
-    /** A column per backend, with scores and ratios only. */
-    static Table summary(Figures figures) {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(List.of("per second", "Balsa", "Redis", "ZooKeeper", "Consul", "other"));
-        figures.rows.forEach((row, cells) -> {
-            List<String> line = new ArrayList<>(List.of(row));
-            SUMMARY_COLUMNS.forEach(column -> line.add(cells.containsKey(column) ? brief(row, cells, column) : ""));
-            line.add(cells.keySet().stream()
-                    .filter(column -> !SUMMARY_COLUMNS.contains(column))
-                    .map(column -> title(column) + ": " + brief(row, cells, column))
-                    .collect(Collectors.joining("; ")));
-            lines.add(line);
-        });
-        return new Table(1, lines);
-    }
-
     /** What the benchmarks and JMH's profilers have found besides rates and latencies. */
     static Table findings(Figures figures) {
         List<List<String>> lines = new ArrayList<>();
@@ -178,7 +161,7 @@ public final class Tables {
                 .toList();
     }
 
-    private static Estimate ratio(String row, Map<String, Cell> cells, String column) {
+    static Estimate ratio(String row, Map<String, Cell> cells, String column) {
         Cell balsa = column.equals(Figures.BALSA) ? new Cell() : cells.getOrDefault(Figures.BALSA, new Cell());
         Cell other = cells.get(column);
         Estimate unpaired = FixedRate.compared(row, balsa).dividedBy(FixedRate.compared(row, other));
@@ -188,15 +171,6 @@ public final class Tables {
             paired = Estimate.pairedRatio(balsa.turns(), other.turns());
         }
         return Double.isFinite(paired.error()) && Double.isFinite(unpaired.value()) ? paired : unpaired;
-    }
-
-    private static String brief(String row, Map<String, Cell> cells, String column) {
-        Estimate ratio = ratio(row, cells, column);
-        String error =
-                Double.isFinite(ratio.error()) ? " ± " + Math.round(100 * ratio.error() / ratio.value()) + " %" : "";
-        return Estimate.number(cells.get(column).mean(Figures.SCORE))
-                + marks(cells.get(column))
-                + (Double.isFinite(ratio.value()) ? " (" + Estimate.number(ratio.value(), 2) + "×" + error + ")" : "");
     }
 
     private static String score(Cell cell) {

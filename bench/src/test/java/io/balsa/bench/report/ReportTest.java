@@ -13,6 +13,8 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReportTest {
     private static final String ROW = "free lock <b>$1";
@@ -154,6 +156,38 @@ class ReportTest {
                         "|   | Redis | 100 ops/s | 0.5 | 2 |", "|   | Consul | 80 ops/s overloaded |   |   |");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ops/s, 300, 0, 300 | 100 | 200 | 1.5× faster",
+        "ops/s, 160, 0, 160 | 100 | 200 | 1.3× slower",
+        "ops/s, 230, 0, 230 | 100 | 200 | tie",
+        "ops/s, 170, 0, 170 | 100 | 200 | tie",
+        "ops/s, 300, 50, 300 | 100 | 200 | tie",
+        "ms/op, 50, 0, 50 ms each | 100 ms each | 200 ms each | 2× faster",
+        "ms/op, 150, 0, 150 ms each | 100 ms each | 200 ms each | 1.5× slower",
+    })
+    void theVerdictComparesWithTheBestOtherProduct(String unit, int score, int scatter, String expected) {
+        for (int round = 1; round <= 3; round++) {
+            figures.cell("Raft read", "balsa").put(Figures.SCORE, round, score + scatter * (round - 2), unit);
+            figures.cell("Raft read", "jgroups-raft").put(Figures.SCORE, round, 100, unit);
+            figures.cell("Raft read", "sofa-jraft").put(Figures.SCORE, round, 200, unit);
+        }
+        assertThat(SummaryTables.plain(figures))
+                .containsOnlyOnce("Raft read")
+                .contains("| Raft read | " + expected + " |");
+    }
+
+    @Test
+    void onlyTheDetailedSummaryHasOtherSetups() {
+        String plain = SummaryTables.plain(figures);
+        figures.cell(ROW, "floor").put(Figures.SCORE, 1, 4000, "ops/s");
+        figures.cell("Raft core commit", "balsa").put(Figures.SCORE, 1, 7, "ops/s");
+
+        assertThat(SummaryTables.plain(figures)).isEqualTo(plain);
+        assertThat(SummaryTables.detailed(figures))
+                .contains("| floor | 4,000 (0.25×) |", "| Raft core commit | Balsa | 7 |");
+    }
+
     @Test
     void theFirstRunOfAPresetAddsItsSection() throws IOException {
         Path manual = Files.writeString(directory.resolve("performance.md"), "# Performance\n");
@@ -183,11 +217,12 @@ class ReportTest {
         }
 
         assertThat(Files.readString(readme))
-                .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
-                .contains("(docs/images/comparison.svg)", "A busy one.")
-                .doesNotContain("Rounds: 9.");
+                .containsOnlyOnce("| 1,000 | 2,000 | failed | not installed | 2× slower |")
+                .contains("A busy one.")
+                .doesNotContain("Rounds: 9.", "±", "†", "‡");
         assertThat(Files.readString(manual))
-                .contains("(0.5× ± 25 %)", "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
+                .containsOnlyOnce("| 1,000† | 2,000‡ (0.5× ± 25 %) |")
+                .contains(Tables.MARKS, "(images/comparison.svg)", "Rounds: 9. A busy one.", "## Tuning");
         assertThat(Files.readString(details)).containsOnlyOnce("Version <7>").contains("| server 1 | GC 3 | 12 |");
         assertThat(directory.resolve("docs/images/comparison.svg")).exists();
     }

@@ -95,6 +95,10 @@ public record Compression(Algorithm algorithm, int level) {
     Packed pack(byte[] bytes) {
         if (algorithm != Algorithm.NONE && bytes.length >= MIN_BYTES) {
             byte[] smaller = algorithm.packing().pack(bytes, level);
+            if (algorithm == Algorithm.ZSTD) {
+                // Receivers reject a higher ratio. LZ4 never reaches it.
+                smaller = ZstdPacking.pad(smaller, (int) (bytes.length / MAX_RATIO) + 1);
+            }
             if (smaller.length < bytes.length && bytes.length <= MAX_RATIO * smaller.length) {
                 return new Packed(MapPacket.Compression.valueOf(algorithm.name()), bytes.length, smaller);
             }

@@ -154,4 +154,15 @@ class MapCodecTest {
         assertThatThrownBy(() -> new Compression(Compression.Algorithm.ZSTD, 23))
                 .hasMessage("the level of compression with zstd is from 1 to 22, not 23");
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ZSTD", "LZ4"})
+    void veryRepetitiveMessagesAreCompressedWithinTheRatioThatReceiversAccept(Compression.Algorithm algorithm)
+            throws MalformedMessageException {
+        for (int size : new int[] {10_000, 19_001, 20_000, 100_999, 1 << 20}) {
+            Compression.Packed packed = new Compression(algorithm, algorithm.usualLevel()).pack(new byte[size]);
+            assertThat(packed.data().length).isBetween(size / 1_000, size / 100);
+            assertThat(packed.unpack()).isEqualTo(new byte[size]);
+        }
+    }
 }

@@ -99,6 +99,9 @@ final class PendingRequests {
     }
 
     void addWrite(String key, Copies copies, CompletableFuture<Void> future, long deadlineNanos) {
+        if (copies != Copies.ONE) {
+            replica.flush();
+        }
         writes.get(copies).add(new Write(key, replica.lastWrite(), future, deadlineNanos));
     }
 
@@ -118,6 +121,7 @@ final class PendingRequests {
 
     /** Waits until the map has exchanged all that it has with some members. */
     void addExchange(Set<NodeId> others, CompletableFuture<Void> future, long deadlineNanos) {
+        replica.flush();
         ask(
                 Optional.empty(),
                 exchange -> replica.answered(exchange.id).containsAll(others)

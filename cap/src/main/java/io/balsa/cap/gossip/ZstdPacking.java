@@ -1,9 +1,9 @@
 package io.balsa.cap.gossip;
 
-import java.nio.ByteOrder;
-import java.nio.ByteBuffer;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /** Zstandard, by zstd-jni. */
 final class ZstdPacking implements Packing {

@@ -30,6 +30,8 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(TestTimeouts.TEST_SECONDS)
 class EventualMapTest {
@@ -282,5 +284,17 @@ class EventualMapTest {
         assertThatThrownBy(() -> map.put("a", "1").join())
                 .hasCauseInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("the maps of node n1 are closed");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anAwaitedWriteDoesNotWaitForTheInterval(Synchronization synchronization) {
+        List<EventualMap<String>> maps =
+                startAll(OPTIONS.withSpreading(MapOptions.DEFAULT.withSynchronization(synchronization, 600_000)));
+        compareAll(maps);
+        maps.get(0).put("a", "1", Copies.ONE).join();
+        maps.get(0).put("b", "2", Copies.QUORUM).join();
+        maps.get(0).remove("b", Copies.ALL).join();
+        assertThat(maps).allSatisfy(map -> await().until(() -> map.local().equals(Map.of("a", "1"))));
     }
 }

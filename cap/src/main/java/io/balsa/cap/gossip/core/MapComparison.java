@@ -14,6 +14,8 @@ final class MapComparison {
     int next;
     /** What the other node had seen when it sent the first part; null before. */
     VersionVector seenAtFirst;
+    /** Whether the other node has announced writes since it sent the first part. */
+    boolean isOutdated;
     /** Whether a part has come since the last look. */
     boolean advances = true;
     /** When the last part had come, as of the last look. */

@@ -78,6 +78,14 @@ final class MapComparisons {
         }
     }
 
+    /** Like {@link #begin}, for a member that has more writes than it can send. A comparison in progress may have passed their keys. */
+    void catchUp(NodeId member, long nowMillis) {
+        comparison
+                .filter(current -> current.with.equals(member) && current.seenAtFirst != null)
+                .ifPresent(current -> current.isOutdated = true);
+        begin(member, nowMillis);
+    }
+
     private boolean fetchesAll() {
         return isTakingAll || options.synchronization() == Synchronization.FULL;
     }
@@ -158,6 +166,9 @@ final class MapComparisons {
         MapComparison present = comparison.orElseThrow();
         comparison = Optional.empty();
         isTakingAll &= !present.isOfAll;
+        if (present.isOutdated) {
+            waiting.add(present.with);
+        }
         return present.seenAtFirst;
     }
 

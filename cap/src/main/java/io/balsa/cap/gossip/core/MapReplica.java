@@ -56,6 +56,7 @@ public final class MapReplica {
     private final MembersClock clock;
     private long nowMillis;
     private long nextDigestMillis;
+    private boolean isFlushDue;
 
     /** A message to a member. */
     public record Outgoing(NodeId to, MapMessage message) {}
@@ -122,6 +123,11 @@ public final class MapReplica {
     /** Removes a key. */
     public Dot remove(String key, long wallMillis) {
         return content.write(key, null, wallMillis);
+    }
+
+    /** Includes this node's unsent writes in the next {@link #takeMessages}, with any {@link Synchronization}, since a caller waits for them. */
+    public void flush() {
+        isFlushDue = true;
     }
 
     /**
@@ -320,12 +326,22 @@ public final class MapReplica {
             if (peer.isConnected && peer.sent < last && options.synchronization() == Synchronization.DELTA) {
                 send(node, sameForMany.computeIfAbsent(peer.sent, this::ownWritesAfter));
                 peer.sent = last;
+            } else if (peer.isConnected && peer.sent < last && isFlushDue) {
+                long after = Math.max(peer.sent, peer.seen.get(self()));
+                // Unsent writes may include a removal whose tombstone is gone, which only a comparison shows.
+                send(
+                        node,
+                        forgotten.get(self()) > after
+                                ? new TooFar()
+                                : sameForMany.computeIfAbsent(after, this::ownWritesAfter));
+                peer.sent = last;
             }
             if (peer.awaitsConfirmation) {
                 peer.awaitsConfirmation = false;
                 send(node, digest(Purpose.CONFIRM));
             }
         });
+        isFlushDue = false;
         List<Outgoing> taken = List.copyOf(outgoing);
         outgoing.clear();
         // Only now, so that the messages have the removals that their writers wait for.
@@ -374,7 +390,7 @@ public final class MapReplica {
             }
             peer.awaitsConfirmation = true;
         } else if (message instanceof TooFar) {
-            comparisons.begin(from, nowMillis);
+            comparisons.catchUp(from, nowMillis);
         } else if (message instanceof AskDifference ask) {
             send(from, difference(ask));
         } else if (message instanceof Bucket bucket) {

@@ -1,6 +1,6 @@
 package io.balsa.cap.gossip.core;
 
-/** What the nodes that keep a map send each other. */
+/** What the nodes that keep a map send each other. A write that waits for other nodes is always sent at once. */
 public enum Synchronization {
     /** Each write at once, and after a loss what the receiver lacks. The quickest, and the fewest bytes unless most keys change all the time. */
     DELTA,

@@ -5,6 +5,7 @@ import io.balsa.cap.gossip.GossipMap;
 import io.balsa.cap.gossip.MapNames;
 import io.balsa.cap.gossip.core.MapOptions;
 import io.balsa.cap.gossip.core.MergeStrategy;
+import io.balsa.cap.gossip.core.Synchronization;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.backend.InstanceJson;
@@ -39,21 +40,31 @@ public final class MapRegistry {
     /**
      * Opens the registry on this node.
      *
-     * @param spreading how its map is spread; its merge strategy does not count: a registration that a removal had not seen always stays
+     * @param spreading how its map is spread; its merge strategy does not count: a registration that a removal had not seen always stays.
+     *     Without deltas, its interval is at most that of the nodes' heartbeats
      */
     public MapRegistry(EventualMaps maps, RegistryOptions options, MapOptions spreading, GossipLimits limits) {
         this.maps = maps;
         this.options = options;
         this.limits = limits;
         MapNames names = new MapNames("the service registry", ServiceTable::nameOf);
-        map = maps.node()
-                .open(MAP, names, spreading.withStrategy(MergeStrategy.CONFLICT_FREE), limits, Registered::heapBytes);
+        map = maps.node().open(MAP, names, mapOptions(spreading, options), limits, Registered::heapBytes);
         table = new ServiceTable(new Owner(maps.node().self(), map.run()), options, new MapStore());
         map.onTick(this::tick);
         map.listen(keys -> {
             table.changed(keys);
             tell();
         });
+    }
+
+    /** Heartbeats are writes to the map. If they waited for a long interval, the instances of live nodes would be hidden. */
+    private static MapOptions mapOptions(MapOptions spreading, RegistryOptions options) {
+        long intervalMillis = spreading.synchronization() == Synchronization.DELTA
+                ? spreading.intervalMillis()
+                : Math.min(spreading.intervalMillis(), options.ttl().toMillis() / ServiceTable.BEATS);
+        return spreading
+                .withStrategy(MergeStrategy.CONFLICT_FREE)
+                .withSynchronization(spreading.synchronization(), intervalMillis);
     }
 
     /** The registry for one client, such as a {@link io.balsa.discovery.ServiceDiscovery}. Closing it leaves the registry open. */

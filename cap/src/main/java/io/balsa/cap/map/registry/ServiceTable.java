@@ -42,7 +42,7 @@ final class ServiceTable {
     private static final String SILENT = "silent" + SEPARATOR;
 
     /** Beats in the time after which an owner counts as silent. */
-    private static final int BEATS = 5;
+    static final int BEATS = 5;
 
     /** A longer time between two ticks is a pause of this process, in which it could not hear heartbeats. */
     private static final long PAUSE_MILLIS = 1_000;

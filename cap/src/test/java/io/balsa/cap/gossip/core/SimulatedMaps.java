@@ -253,6 +253,10 @@ public final class SimulatedMaps {
         boolean isRemoval = random.nextInt(3) == 0;
         List<Version> before = replicas.get(node).get(key);
         WriteHistory.Write write = history.write(node, replicas.get(node), key, isRemoval, wallMillis);
+        if (number % 4 == 0 && millis % 2 == 0) {
+            // Some writes are awaited.
+            replicas.get(node).flush();
+        }
         // A removal may have no time, and a clock that is years ahead is not followed.
         if (!isRemoval && !isAClockWrong) {
             before.stream()

@@ -6,6 +6,8 @@ import io.balsa.raft.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What two nodes send each other, by how a map is synchronized. */
 class SynchronizationTest {
@@ -132,5 +134,55 @@ class SynchronizationTest {
         assertThat(a.removals()).isEqualTo(20);
         pass(1_000);
         assertThat(a.removals()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SNAPSHOT", "FULL"})
+    void aFlushSendsOnlyTheMissingWrites(Synchronization synchronization) {
+        start(EACH_SECOND.withSynchronization(synchronization, 1_000));
+        a.put("compared", new byte[1], 1);
+        pass(1_000);
+        a.put("unsent", new byte[1], 1);
+        a.put("awaited", new byte[1], 1);
+        a.flush();
+        assertThat(pass(0)).containsExactly("updates of 2");
+        assertThat(a.confirmed(2)).isEqualTo(3);
+        a.flush();
+        assertThat(pass(0)).isEmpty();
+        a.put("later", new byte[1], 1);
+        assertThat(pass(0)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SNAPSHOT", "FULL"})
+    void aFlushOfMoreThanABatchIsConfirmedAlsoDuringAComparison(Synchronization synchronization) {
+        start(EACH_SECOND.withSynchronization(synchronization, 1_000).withMaxItems(2));
+        for (int round = 0; round < 3; round++) {
+            for (int i = 0; i < 10; i++) {
+                a.put("k" + i, new byte[1], 1);
+            }
+            a.flush();
+            pass(a, A, b, new ArrayList<>());
+            pass(b, B, a, new ArrayList<>());
+        }
+        pass(0);
+        assertThat(a.confirmed(2)).isEqualTo(30);
+    }
+
+    @Test
+    void aFlushIncludesARemovalWhoseTombstoneIsGone() {
+        start(EACH_SECOND.withSynchronization(Synchronization.SNAPSHOT, 1_000).withRemovals(1, 5));
+        a.put("removed", new byte[1], 1);
+        pass(1_000);
+        a.remove("removed", 1);
+        a.tick(2_000);
+        a.takeMessages();
+        assertThat(a.removals()).isZero();
+
+        a.put("awaited", new byte[1], 1);
+        a.flush();
+        pass(0);
+        assertThat(a.confirmed(2)).isEqualTo(3);
+        assertThat(b.keys()).containsExactly("awaited");
     }
 }

@@ -2,11 +2,14 @@ package io.balsa.cap.map.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.cap.gossip.Compression;
+import io.balsa.cap.gossip.Copies;
 import io.balsa.cap.gossip.GossipLimits;
 import io.balsa.cap.gossip.MemoryNetwork;
 import io.balsa.cap.gossip.core.MapOptions;
+import io.balsa.cap.gossip.core.Synchronization;
 import io.balsa.cap.map.EventualMaps;
 import io.balsa.discovery.ServiceSelection;
 import io.balsa.discovery.backend.RegistryBackend;
@@ -15,6 +18,7 @@ import io.balsa.statemachine.session.ServiceInstance;
 import io.balsa.testrules.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,6 +52,29 @@ class MapRegistryTest {
             assertThat(registry.list(ServiceSelection.service("s")))
                     .hasSizeLessThan(100)
                     .hasSizeGreaterThan(10);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSnapshotIntervalAboveTheTtlHidesNoInstance() {
+        MemoryNetwork network = new MemoryNetwork();
+        List<NodeId> nodes = List.of(NODE, NodeId.of("n2"));
+        RegistryOptions options =
+                new RegistryOptions(Duration.ofSeconds(1), RegistryOptions.DEFAULT.memory(), Copies.ONE);
+        MapOptions rarely = MapOptions.DEFAULT.withSynchronization(Synchronization.SNAPSHOT, 600_000);
+        try (EventualMaps first = new EventualMaps(network.of(NODE), nodes, Compression.NONE);
+                EventualMaps second = new EventualMaps(network.of(nodes.get(1)), nodes, Compression.NONE)) {
+            RegistryBackend owner =
+                    new MapRegistry(first, options, rarely, GossipLimits.DEFAULT).backend(1, Duration.ofMinutes(10));
+            MapRegistry reader = new MapRegistry(second, options, rarely, GossipLimits.DEFAULT);
+            // The first ones may arrive with the comparison that follows a new connection.
+            for (String service : List.of("a", "b", "c")) {
+                owner.register(ServiceInstance.of(service, "1", "127.0.0.1", 80))
+                        .join();
+                await().until(() ->
+                        reader.list(ServiceSelection.service(service)).size() == 1);
+            }
         }
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.cap.detection.DetectionCodec;
 import io.balsa.cap.detection.PartitionDetector;
 import io.balsa.cap.detection.PartitionDetector.Outgoing;
 import io.balsa.cap.detection.PeerState;
+import io.balsa.cap.gossip.Copies;
 import io.balsa.raft.core.NodeId;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Clock;
@@ -46,13 +47,17 @@ import java.util.concurrent.TimeUnit;
  * <p>A partition is detected when a member is out of reach; with the detection strategy {@code heartbeat}, when the quorum is, except for
  * {@link CapStrategy#CA}.
  *
- * <p>Members without a manager, such as those of an older version during an upgrade, are judged by their connection.
+ * <p>Members without a manager, such as those of an older version during an upgrade, are judged by their connection. Raft overrules the
+ * detector: a connected member that the leader hears is reachable, and a node that reaches a leader has a quorum.
  *
  * <p>Thread-safe. A thread of its own looks at the cluster a few times in each interval of the detection, and tells the listeners.
  */
 public final class CapManager implements AutoCloseable {
     private static final Log LOG = Log.of(CapManager.class);
     private static final int LOOKS_IN_AN_INTERVAL = 5;
+
+    /** Connections and Raft's contacts change regardless of the interval. */
+    private static final long MAX_DELAY_MILLIS = 100;
 
     private final CapOptions options;
     private final CapNode node;
@@ -115,7 +120,8 @@ public final class CapManager implements AutoCloseable {
     private void run() {
         thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("balsa-cap-" + node.id()));
         long pause = Math.max(1, options.detection().interval().toMillis() / LOOKS_IN_AN_INTERVAL);
-        var unused = thread.scheduleWithFixedDelay(this::lookSafely, 0, pause, TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleWithFixedDelay(
+                this::lookSafely, 0, Math.min(pause, MAX_DELAY_MILLIS), TimeUnit.MILLISECONDS);
     }
 
     /** How the node stands. */
@@ -213,7 +219,8 @@ public final class CapManager implements AutoCloseable {
                 requests.isDegraded(),
                 CapRules.isCompared(before.state()) && isAgreed(before.state()),
                 isRecoveryAsked,
-                requests.isDegradedByCommand());
+                requests.isDegradedByCommand(),
+                node.connectedWorkers());
         long now = millis();
         Position after = rules.next(before, observed, now);
         position = after;
@@ -242,7 +249,25 @@ public final class CapManager implements AutoCloseable {
                 peers.put(voter, node.isConnected(voter) ? PeerState.CONNECTED : PeerState.FAILED);
             }
         }
+        if (!peers.values().stream().allMatch(PeerState::isReachable)) {
+            confirm(peers);
+        }
         return peers;
+    }
+
+    /** The detector also misses members that have another interval or strategy, or respond after its timeout. */
+    private void confirm(Map<NodeId, PeerState> peers) {
+        List<NodeId> missed = node.confirmedMembers().stream()
+                .filter(member ->
+                        peers.containsKey(member) && !peers.get(member).isReachable())
+                .toList();
+        missed.stream().filter(node::isConnected).forEach(member -> peers.put(member, PeerState.CONNECTED));
+        long reachable =
+                1 + peers.values().stream().filter(PeerState::isReachable).count();
+        if (reachable < Copies.QUORUM.of(peers.size() + 1)) {
+            missed.forEach(
+                    member -> peers.compute(member, (id, state) -> state.isReachable() ? state : PeerState.INDIRECT));
+        }
     }
 
     private void send(List<Outgoing> messages) {
@@ -302,6 +327,11 @@ public final class CapManager implements AutoCloseable {
     /** Why the last check of the cluster failed, for the node's warning. Never blocks. */
     Optional<String> failure() {
         return lastFailure;
+    }
+
+    boolean isClosed() {
+        ScheduledExecutorService running = thread;
+        return running != null && running.isShutdown();
     }
 
     /** Ends the thread. The last state stays. */

@@ -16,10 +16,20 @@ public interface CapNode {
     void send(NodeId member, byte[] message);
 
     /**
-     * Whether this node has a connection to another. Asked for only as long as that one has sent no message: it may run a version or a
+     * Whether this node has a connection to another. It decides as long as that one has sent no message: it may run a version or a
      * configuration without a {@link CapManager}.
      */
     boolean isConnected(NodeId member);
+
+    /** How many other members without a vote this node has a connection to. They count for {@code min_available_nodes}. Never blocks. */
+    default int connectedWorkers() {
+        return 0;
+    }
+
+    /** The members that Raft's leader is in contact with, including itself; empty unless this node reaches a leader. Never blocks. */
+    default Set<NodeId> confirmedMembers() {
+        return Set.of();
+    }
 
     /** Begins to take over what the leader has committed. Called when a recovery begins. Never blocks. */
     default void catchUpWithLog() {}

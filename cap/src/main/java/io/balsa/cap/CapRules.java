@@ -16,13 +16,15 @@ final class CapRules {
      * @param isAgreed whether all that the recovery strategy waits for is there; only asked for where {@link #isCompared}
      * @param isRecoveryAsked by command
      * @param isDegradedByCommand whether requests would be served as usual otherwise
+     * @param workers see {@link CapNode#connectedWorkers}
      */
     record Observation(
             Map<NodeId, PeerState> peers,
             boolean areRequestsDegraded,
             boolean isAgreed,
             boolean isRecoveryAsked,
-            boolean isDegradedByCommand) {}
+            boolean isDegradedByCommand,
+            int workers) {}
 
     /**
      * A state, and a fact that only the rules need.
@@ -116,7 +118,7 @@ final class CapRules {
                 observed.peers,
                 false,
                 observed.areRequestsDegraded,
-                before.minAvailableNodes(),
+                Math.max(1, options.availability().minAvailableNodes() - observed.workers),
                 before.cause(),
                 before.sinceMillis());
         return with(seen, seen.mode(), isPartitioned(seen), seen.cause(), seen.sinceMillis());

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param peers the other voting members
  * @param isPartitioned whether nodes are out of reach, as the detection strategy judges it
  * @param isDegraded whether reads are served by the degradation strategy
- * @param minAvailableNodes with fewer connected nodes, this one among them, no writes are taken
+ * @param minAvailableNodes with fewer {@link #reachable} nodes, writes are rejected: {@code min_available_nodes} less the connected workers
  * @param cause of the mode
  * @param sinceMillis when the mode began, by the node's monotonic clock
  */
@@ -85,10 +85,8 @@ public record CapState(
     /** Why this part of the cluster takes no writes, not even those that need no quorum; empty if it does. */
     Optional<String> refusalOfWrites() {
         return reachable().size() < minAvailableNodes
-                ? Optional.of(
-                        "node " + node + " is connected to " + (reachable().size() - 1)
-                                + " others, and takes no writes in a part of fewer than " + minAvailableNodes
-                                + " nodes (cap.availability.min_available_nodes)")
+                ? Optional.of("node " + node + " reaches too few nodes, and takes no writes until it reaches "
+                        + (minAvailableNodes - reachable().size()) + " more (cap.availability.min_available_nodes)")
                 : Optional.empty();
     }
 

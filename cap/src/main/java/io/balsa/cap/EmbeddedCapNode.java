@@ -5,6 +5,8 @@ import io.balsa.cap.gossip.MapRecovery;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HealthVerdict;
+import io.balsa.raft.health.RequestPolicy;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.MemberMessages;
@@ -62,6 +64,7 @@ public final class EmbeddedCapNode implements CapNode {
                 options, new EmbeddedCapNode(node, (member, message) -> messages.send(TOPIC, member, message), maps));
         messages.receive(TOPIC, new Receiver(manager));
         node.services().register(FallibleTask.PREFIX + "partition detection", (FallibleTask) manager::failure);
+        node.services().register(RequestPolicy.NAME, new CapPolicy(node, manager));
         return manager;
     }
 
@@ -101,6 +104,33 @@ public final class EmbeddedCapNode implements CapNode {
     @Override
     public boolean isConnected(NodeId member) {
         return node.reachableMembers().contains(member);
+    }
+
+    @Override
+    public int connectedWorkers() {
+        Collection<NodeId> voters = members();
+        return (int) node.reachableMembers().stream()
+                .filter(member -> !voters.contains(member) && !member.equals(id()))
+                .count();
+    }
+
+    @Override
+    public Set<NodeId> confirmedMembers() {
+        Set<NodeId> connected = node.reachableMembers();
+        if (node.status()
+                .leader()
+                .filter(leader -> connected.contains(leader.id()))
+                .isEmpty()) {
+            return Set.of();
+        }
+        Set<NodeId> heard = new TreeSet<>();
+        Set<NodeId> silent = new TreeSet<>();
+        node.nodeState()
+                .members()
+                .forEach((member, seen) ->
+                        (seen.lastSeen().equals(Optional.of(Duration.ZERO)) ? heard : silent).add(member));
+        // A new leader has a quorum, but takes a second to name it.
+        return HealthVerdict.failureTolerance(node.members(), silent) < 0 ? connected : heard;
     }
 
     @Override

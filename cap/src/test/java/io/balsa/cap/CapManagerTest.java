@@ -94,6 +94,55 @@ class CapManagerTest {
         assertThat(cluster.state(1).hasQuorum()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"heartbeat", "ping", "gossip"})
+    void aRolloutOfOtherDetectorSettingsIsNoPartition(String before) {
+        for (String after : List.of("heartbeat", "ping", "gossip")) {
+            SimulatedCluster cluster = new SimulatedCluster(
+                    3,
+                    CapOptionsTest.read(DETECTION, before),
+                    CapOptionsTest.read(DETECTION, after, CapKey.DETECTION_INTERVAL.path(), "5s"));
+            cluster.confirmed.addAll(cluster.ids);
+            cluster.run(40);
+            for (int node = 1; node <= 3; node++) {
+                assertThat(cluster.modes(node)).as(after).isEmpty();
+            }
+
+            cluster.cutOff(1);
+            cluster.confirmed.remove(cluster.ids.get(0));
+            cluster.run(20);
+            assertThat(cluster.state(1).hasQuorum()).as(after).isFalse();
+        }
+    }
+
+    @Test
+    void aFollowerHasTheQuorumOfItsLeader() {
+        SimulatedCluster cluster = new SimulatedCluster(5, CapOptionsTest.read(DETECTION, "ping"));
+        cluster.confirmed.addAll(cluster.ids);
+        cluster.cutOff(2);
+        cluster.run(10);
+
+        assertThat(cluster.state(1).hasQuorum()).isTrue();
+        assertThat(cluster.state(1).peers()).containsEntry(cluster.ids.get(4), PeerState.INDIRECT);
+        assertThat(cluster.state(5).unreachable()).containsExactlyElementsOf(cluster.ids.subList(0, 2));
+    }
+
+    @Test
+    void workersCountAsAvailableNodes() {
+        SimulatedCluster cluster = new SimulatedCluster(3, CapOptionsTest.read(CapKey.MIN_AVAILABLE_NODES.path(), "3"));
+        cluster.workers.addAll(cluster.ids.subList(1, 3));
+        cluster.run(1);
+        for (int node = 1; node <= 3; node++) {
+            assertThat(cluster.state(node).refusalOf(ConsistencyLevel.STRONG, true))
+                    .isEmpty();
+        }
+
+        cluster.end(cluster.ids.get(2));
+        cluster.run(1);
+        assertThat(cluster.state(1).refusalOf(ConsistencyLevel.STRONG, true).orElseThrow())
+                .contains("until it reaches 1 more (cap.availability.min_available_nodes)");
+    }
+
     @Test
     void theMajorityDegradesOnlyWhereEachNodeIsWatched() {
         SimulatedCluster heartbeats = new SimulatedCluster(5, CapOptionsTest.read(DETECTION, "heartbeat"));
@@ -301,7 +350,8 @@ class CapManagerTest {
                                 random.nextInt(9) == 0,
                                 random.nextInt(3) == 0,
                                 random.nextBoolean(),
-                                random.nextBoolean()),
+                                random.nextBoolean(),
+                                0),
                         millis);
                 CapState state = position.state();
                 modes.add(state.mode());

@@ -25,6 +25,9 @@ final class SimulatedCluster implements Clock {
     /** What the managers asked their nodes to do. */
     final List<String> actions = new ArrayList<>();
 
+    /** The members that a leader hears. */
+    final Set<NodeId> confirmed = new TreeSet<>();
+
     boolean isLogCaughtUp = true;
     boolean areMapsEqual = true;
     /** Nodes of a version without a manager. */
@@ -41,9 +44,14 @@ final class SimulatedCluster implements Clock {
     private long nanos = TimeUnit.SECONDS.toNanos(100);
 
     SimulatedCluster(int size, CapOptions options) {
+        this(size, options, options);
+    }
+
+    /** @param first the options of the first node */
+    SimulatedCluster(int size, CapOptions first, CapOptions others) {
         ids = IntStream.rangeClosed(1, size).mapToObj(i -> NodeId.of("n" + i)).toList();
         for (NodeId id : ids) {
-            CapManager manager = CapManager.withoutThread(options, new Node(id), this);
+            CapManager manager = CapManager.withoutThread(managers.isEmpty() ? first : others, new Node(id), this);
             managers.put(id, manager);
             events.put(id, new ArrayList<>());
             manager.addListener(events.get(id)::add);
@@ -139,6 +147,18 @@ final class SimulatedCluster implements Clock {
         @Override
         public boolean isConnected(NodeId member) {
             return minority.contains(id) == minority.contains(member) && !ended.contains(id) && !ended.contains(member);
+        }
+
+        @Override
+        public int connectedWorkers() {
+            return (int) workers.stream()
+                    .filter(worker -> !worker.equals(id) && isConnected(worker))
+                    .count();
+        }
+
+        @Override
+        public Set<NodeId> confirmedMembers() {
+            return confirmed.contains(id) ? confirmed : Set.of();
         }
 
         @Override

@@ -118,18 +118,23 @@ public final class HealthVerdict {
                     .or(() -> otherProblem.apply(voter))
                     .ifPresent(problem -> failed.put(voter, problem));
         }
-        List<String> problems = Stream.concat(
-                        failed.values().stream(), fullPorts.stream().map(Health.Finding::detail))
-                .toList();
+        List<String> problems = new ArrayList<>(failed.values());
+        Stream.concat(fullPorts.stream(), PolicyRules.rejections(members, findings).stream())
+                .forEach(finding -> problems.add(finding.detail()));
+        Optional<NodeId> leader = best.leader().map(LeaderHint::id);
+        int working = members.allVoters().size() - failed.size();
         return new ClusterHealth(
-                best.leader().map(LeaderHint::id),
+                leader,
                 members.allVoters().size(),
-                members.allVoters().size() - failed.size(),
-                failureTolerance(members, failed.keySet()),
+                working,
+                Math.min(
+                        failureTolerance(members, failed.keySet()),
+                        PolicyRules.failureTolerance(members, leader, working, findings)),
                 problems,
                 findings.stream()
                         .map(Health.Finding::detail)
                         .filter(detail -> !problems.contains(detail))
+                        .distinct()
                         .toList());
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Watches what the groups of a host share: disk, certificate, memory, connections and services. A server or a single group is a host with one group. It runs
@@ -69,6 +70,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     // Used by the watchdog only.
     private final FindingLog usageLog = new FindingLog("");
     private final FindingLog serviceLog = new FindingLog("");
+    private final FindingLog policyLog = new FindingLog("");
     private final Map<Member, FindingLog> followed = new HashMap<>();
     private CompletableFuture<Void> sample = CompletableFuture.completedFuture(null);
     private long roundNanos;
@@ -117,7 +119,8 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         refresh();
         usageLog.update(self, usage(), ROUND_NANOS);
         serviceLog.log(services.readings(), ROUND_NANOS);
-        peers.round(messages, findings);
+        policyLog.log(PolicyRules.readings(self, policyFindings()), ROUND_NANOS);
+        peers.round(messages, ownFindings());
         logGroups();
         logZones();
     }
@@ -186,9 +189,23 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
 
     /** Adds the warnings of a member's host to a list, under the member's ID. */
     public void addWarnings(NodeId member, List<Health.Finding> to) {
-        for (Health.Finding finding : member.name().equals(self.name()) ? findings : peers.of(member.name())) {
+        for (Health.Finding finding : member.name().equals(self.name()) ? ownFindings() : peers.of(member.name())) {
             to.add(new Health.Finding(member, finding.part(), false, finding.detail()));
         }
+    }
+
+    /** Those of the policy are never cached, so that they follow an operator's command at once. */
+    private List<Health.Finding> ownFindings() {
+        List<Health.Finding> ofPolicy = policyFindings();
+        return ofPolicy.isEmpty()
+                ? findings
+                : Stream.concat(ofPolicy.stream(), findings.stream()).toList();
+    }
+
+    private List<Health.Finding> policyFindings() {
+        return services.get(RequestPolicy.NAME, RequestPolicy.class)
+                .map(RequestPolicy::findings)
+                .orElse(List.of());
     }
 
     /** Warns while a background task keeps failing. */

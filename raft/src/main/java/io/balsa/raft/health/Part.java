@@ -29,7 +29,9 @@ public enum Part {
     MAPS,
     CONNECTIONS,
     CERTIFICATE,
-    SERVICE;
+    SERVICE,
+    REQUESTS,
+    COPIES;
 
     private final String activity;
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 
 /**
  * Whether a cluster works, and how many more failures it survives. A voter works if it answers, the leader hears it, it has applied nearly all
@@ -13,12 +14,13 @@ import java.util.OptionalInt;
  * @param leader empty without a leader
  * @param voters how many voters the cluster has
  * @param working how many of them work
- * @param survives how many of these may fail before the cluster stops; negative if too few work already
- * @param problems a sentence for each voter that does not work, and for each node that rejects new clients
+ * @param survives how many of these may fail before the cluster stops, for lack of a quorum or by its {@code cap} settings; negative if it has stopped
+ * @param problems a sentence for each voter that does not work, and for each node that rejects new clients or requests
  * @param warnings what may become a problem
  */
 public record ClusterHealth(
         Optional<NodeId> leader, int voters, int working, int survives, List<String> problems, List<String> warnings) {
+    private static final Pattern REJECTION = Pattern.compile("^node \\S+ does not serve ");
 
     public ClusterHealth {
         Objects.requireNonNull(leader, "leader");
@@ -46,11 +48,14 @@ public record ClusterHealth(
         if (voters == 0) {
             return verdict + "no member of a cluster answers";
         }
+        long rejections = problems.stream().filter(REJECTION.asPredicate()).count();
         return verdict
                 + leader.map(id -> id + " leads, ").orElse("there is no leader, ")
                 + working + " of " + voters + (voters == 1 ? " voter works" : " voters work")
-                + (leader.isEmpty() ? "" : ", " + margin())
-                + (problems.size() > voters - working ? "; a node is at its limit of client connections" : "")
+                + (leader.isEmpty() ? "" : ", " + (rejections > 0 ? "but requests are rejected" : margin()))
+                + (problems.size() - rejections > voters - working
+                        ? "; a node is at its limit of client connections"
+                        : "")
                 + (failures.isPresent() && survives < failures.getAsInt()
                         ? "; it must survive " + failures.getAsInt()
                         : "");

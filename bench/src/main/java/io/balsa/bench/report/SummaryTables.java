@@ -115,8 +115,11 @@ final class SummaryTables {
 
     private static String verdict(Estimate lead) {
         double factor = Math.max(lead.value(), 1 / lead.value());
-        if (factor < MIN_LEAD || Math.abs(lead.value() - 1) <= lead.error()) {
+        if (factor < MIN_LEAD) {
             return "tie";
+        }
+        if (Math.abs(lead.value() - 1) <= lead.error()) {
+            return "too noisy to tell";
         }
         return Estimate.number(factor, 2) + (lead.value() > 1 ? "× faster" : "× slower");
     }

@@ -162,7 +162,7 @@ class ReportTest {
         "ops/s, 160, 0, 160 | 100 | 200 | 1.3× slower",
         "ops/s, 230, 0, 230 | 100 | 200 | tie",
         "ops/s, 170, 0, 170 | 100 | 200 | tie",
-        "ops/s, 300, 50, 300 | 100 | 200 | tie",
+        "ops/s, 300, 50, 300 | 100 | 200 | too noisy to tell",
         "ms/op, 50, 0, 50 ms each | 100 ms each | 200 ms each | 2× faster",
         "ms/op, 150, 0, 150 ms each | 100 ms each | 200 ms each | 1.5× slower",
     })

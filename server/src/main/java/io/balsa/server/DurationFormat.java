@@ -11,7 +11,7 @@ public final class DurationFormat {
     /**
      * Reads a duration.
      *
-     * @param text hours, minutes, seconds and milliseconds in this order, each at most once
+     * @param text numbers with units from {@code h} down to {@code ns}, each unit at most once
      * @throws IllegalArgumentException with a message for the user that says how to write a duration
      */
     public static Duration parse(String text) {

@@ -1,5 +1,9 @@
 package io.balsa.raft.client;
 
+import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.math.RoundingMode;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -17,8 +21,11 @@ public final class Durations {
     private static final Duration FOR_EVER_AGO = Duration.ofNanos(-FOR_EVER_NANOS);
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final String DECIMAL = "(\\d{1,9}(?:\\.\\d{1,9})?|\\.\\d{1,9})";
     private static final Pattern PARTS =
-            Pattern.compile("(?:(\\d{1,9})h)?(?:(\\d{1,9})m)?(?:(\\d{1,9})s)?(?:(\\d{1,9})ms)?");
+            Pattern.compile("(?:#h)?(?:#m)?(?:#s)?(?:#ms)?(?:#[uµμ]s)?(?:#ns)?".replace("#", DECIMAL));
+    /** Of the groups of {@link #PARTS}. */
+    private static final List<TimeUnit> UNITS = List.of(TimeUnit.HOURS, TimeUnit.MINUTES, TimeUnit.SECONDS, TimeUnit.MILLISECONDS, TimeUnit.MICROSECONDS, TimeUnit.NANOSECONDS);
 
     private Durations() {}
 
@@ -43,9 +50,10 @@ public final class Durations {
     }
 
     /**
-     * Reads a duration such as {@code 100ms}, {@code 10s} and {@code 1m30s}.
+     * Reads a duration such as {@code 100ms}, {@code 1.5s} and {@code 1m30s}, as Go writes them. It is rounded up to whole
+     * milliseconds, so that a short one never becomes zero.
      *
-     * @param text hours, minutes, seconds and milliseconds in this order, each at most once
+     * @param text numbers with units from {@code h} down to {@code ns}, each unit at most once
      * @throws IllegalArgumentException with a message for the user that says how to write a duration
      */
     public static Duration parse(String text) {
@@ -57,14 +65,14 @@ public final class Durations {
         if (text.isEmpty() || !parts.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not a duration like 100ms, 10s or 1m30s");
         }
-        return Duration.ofHours(number(parts.group(1)))
-                .plusMinutes(number(parts.group(2)))
-                .plusSeconds(number(parts.group(3)))
-                .plusMillis(number(parts.group(4)));
-    }
-
-    private static long number(String digits) {
-        return digits == null ? 0 : Long.parseLong(digits);
+        BigDecimal nanos = BigDecimal.ZERO;
+        for (int i = 0; i < UNITS.size(); i++) {
+            String number = parts.group(i + 1);
+            if (number != null) {
+                nanos = nanos.add(new BigDecimal(number).multiply(BigDecimal.valueOf(UNITS.get(i).toNanos(1))));
+            }
+        }
+        return Duration.ofMillis(nanos.movePointLeft(6).setScale(0, RoundingMode.UP).longValueExact());
     }
 
     /** Writes a duration in the form that {@link #parse} reads, in whole milliseconds. */

@@ -37,8 +37,9 @@ network:
 consistency:
   level: strong
   replication_factor: 3
-  write_consistency: quorum
-  read_consistency: quorum
+  # These defaults hold for locks and keys. They apply to the ap map below only with cap.strategy ap.
+  # write_consistency: quorum
+  # read_consistency: quorum
 
 fault_tolerance:
   replicas: 3

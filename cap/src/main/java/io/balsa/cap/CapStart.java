@@ -1,11 +1,11 @@
 package io.balsa.cap;
 
-import io.balsa.cap.gossip.Copies;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.RaftService;
 import io.balsa.raft.port.SystemClock;
 import io.balsa.statemachine.node.CoordinationNode;
 import java.util.Optional;
+import java.util.Set;
 
 /** The parts of a server or an embedded node that its configuration sets up by the section {@code cap}. Without this section there are none. Pass
  * {@link #before} to {@code CoordinationNode.Builder.clientService}, call {@link #begin} with the node, and close this after the node. */
@@ -13,13 +13,20 @@ public final class CapStart implements AutoCloseable {
     private static final Log LOG = Log.of(CapStart.class);
 
     private final Optional<CapOptions> options;
+    private final Set<String> keys;
     private Optional<CapService> service = Optional.empty();
     private Optional<CapManager> manager = Optional.empty();
     private Optional<CapData> data = Optional.empty();
 
     /** @param options empty without the section */
     public CapStart(Optional<CapOptions> options) {
+        this(options, Set.of());
+    }
+
+    /** @param keys those that {@link CapOptions#read} was given, so that {@link #begin} can warn of each that has no effect */
+    public CapStart(Optional<CapOptions> options, Set<String> keys) {
         this.options = options;
+        this.keys = Set.copyOf(keys);
     }
 
     /** Puts the checks of {@link CapService} before the service of a node. */
@@ -54,34 +61,12 @@ public final class CapStart implements AutoCloseable {
         service.orElseThrow().begin(manager.get());
     }
 
-    private static void warnOfUnusedOptions(CapOptions options) {
-        if (options.strategy() == CapStrategy.AP) {
-            return;
-        }
-        if (options.consistency().level() != ConsistencyLevel.STRONG) {
+    private void warnOfUnusedOptions(CapOptions options) {
+        if (options.strategy() != CapStrategy.AP && options.consistency().level() != ConsistencyLevel.STRONG) {
             LOG.info(
                     "consistency.level applies to the balsa command and CapSession; other clients choose the level of each read");
         }
-        if (options.consistency().write() == Copies.ONE) {
-            LOG.warn(
-                    "write_consistency: one affects only maps, with cap.strategy ap; locks and keys are always written to a quorum");
-        }
-        if (options.consistency().read() == Copies.ONE) {
-            LOG.warn(
-                    "read_consistency: one affects only maps, with cap.strategy ap; for keys, choose a consistency level");
-        }
-        if (CapData.isNeeded(options.rules())) {
-            return;
-        }
-        String cause = "affects only data with the strategy ap, and cap.maps and cap.services configure none";
-        if (!options.synchronization().equals(SynchronizationOptions.DEFAULT)) {
-            LOG.warn(
-                    "data_sync_strategy or data_synchronization {}; Raft sends the missing entries, or a snapshot",
-                    cause);
-        }
-        if (options.recovery().merge() != RecoveryOptions.DEFAULT.merge()) {
-            LOG.warn("data_merge_strategy {}; the Raft log has no conflicts to merge", cause);
-        }
+        IneffectiveOptions.warnings(options, keys).forEach(warning -> LOG.warn("{}", warning));
     }
 
     @Override

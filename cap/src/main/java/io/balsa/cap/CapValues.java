@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /** The texts of {@code cap} options, and what they say. */
 final class CapValues {
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
-    private static final Pattern FRACTION = Pattern.compile("\\d{1,9}(\\.\\d{1,9})?");
+    private static final Pattern FRACTION = Pattern.compile("(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d+)?");
 
     private final Map<String, String> values;
 

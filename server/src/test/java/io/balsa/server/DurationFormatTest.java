@@ -18,7 +18,14 @@ class DurationFormatTest {
         "1h1ms, PT1H0.001S",
         "1h2m3s4ms, PT1H2M3.004S",
         "90s, PT1M30S",
-"1.5s, PT1.5S", ".5h, PT30M", "1h0m0.25s, PT1H0.25S", "1.5ms, PT0.002S", "500µs, PT0.001S", "2000us, PT0.002S", "1ns, PT0.001S", "999999999h, PT999999999H",
+        "1.5s, PT1.5S",
+        ".5h, PT30M",
+        "1h0m0.25s, PT1H0.25S",
+        "1.5ms, PT0.002S",
+        "500µs, PT0.001S",
+        "2000us, PT0.002S",
+        "1ns, PT0.001S",
+        "999999999h, PT999999999H",
         "0s, PT0S"
     })
     void readsDurationsWithUnits(String text, Duration expected) {

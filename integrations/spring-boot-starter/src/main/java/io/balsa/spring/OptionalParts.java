@@ -121,7 +121,9 @@ final class OptionalParts {
 
     private static final class Cap {
         static Part part(Map<String, String> properties, CoordinationNode.Builder builder, int listedNodes) {
-            CapStart cap = new CapStart(Optional.of(options(properties)));
+            Map<String, String> texts = new HashMap<>();
+            properties.forEach((name, value) -> texts.put(pathOf(name), value));
+            CapStart cap = new CapStart(Optional.of(options(texts)), texts.keySet());
             builder.clientService(cap::before);
             return node -> {
                 try {
@@ -134,9 +136,7 @@ final class OptionalParts {
             };
         }
 
-        private static CapOptions options(Map<String, String> properties) {
-            Map<String, String> texts = new HashMap<>();
-            properties.forEach((name, value) -> texts.put(pathOf(name), value));
+        private static CapOptions options(Map<String, String> texts) {
             try {
                 CapOptions options = CapOptions.read(texts);
                 if (options.availability().degradation().strategy() == DegradationStrategy.FALLBACK) {

@@ -1,11 +1,11 @@
 package io.balsa.raft.client;
 
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import java.math.RoundingMode;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,7 +25,13 @@ public final class Durations {
     private static final Pattern PARTS =
             Pattern.compile("(?:#h)?(?:#m)?(?:#s)?(?:#ms)?(?:#[uµμ]s)?(?:#ns)?".replace("#", DECIMAL));
     /** Of the groups of {@link #PARTS}. */
-    private static final List<TimeUnit> UNITS = List.of(TimeUnit.HOURS, TimeUnit.MINUTES, TimeUnit.SECONDS, TimeUnit.MILLISECONDS, TimeUnit.MICROSECONDS, TimeUnit.NANOSECONDS);
+    private static final List<TimeUnit> UNITS = List.of(
+            TimeUnit.HOURS,
+            TimeUnit.MINUTES,
+            TimeUnit.SECONDS,
+            TimeUnit.MILLISECONDS,
+            TimeUnit.MICROSECONDS,
+            TimeUnit.NANOSECONDS);
 
     private Durations() {}
 
@@ -69,10 +75,12 @@ public final class Durations {
         for (int i = 0; i < UNITS.size(); i++) {
             String number = parts.group(i + 1);
             if (number != null) {
-                nanos = nanos.add(new BigDecimal(number).multiply(BigDecimal.valueOf(UNITS.get(i).toNanos(1))));
+                nanos = nanos.add(new BigDecimal(number)
+                        .multiply(BigDecimal.valueOf(UNITS.get(i).toNanos(1))));
             }
         }
-        return Duration.ofMillis(nanos.movePointLeft(6).setScale(0, RoundingMode.UP).longValueExact());
+        return Duration.ofMillis(
+                nanos.movePointLeft(6).setScale(0, RoundingMode.UP).longValueExact());
     }
 
     /** Writes a duration in the form that {@link #parse} reads, in whole milliseconds. */

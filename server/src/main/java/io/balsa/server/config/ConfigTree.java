@@ -43,6 +43,8 @@ final class ConfigTree {
     private final Map<String, Map<String, String>> texts = new HashMap<>();
     private final Map<String, List<ConfigValue>> lists = new HashMap<>();
     private final Map<String, Integer> linesOfItems = new TreeMap<>();
+    private final Map<String, Integer> linesOfKeys = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
     private int items;
 
     private ConfigTree(Path file, UnaryOperator<String> variables) {
@@ -94,6 +96,29 @@ final class ConfigTree {
     /** The values of a list; empty if the file does not have it. */
     List<ConfigValue> list(String path) {
         return lists.getOrDefault(path, List.of());
+    }
+
+    /** Adds a warning about a key, if the file has it. */
+    void warn(String path, String problem) {
+        if (linesOfKeys.containsKey(path)) {
+            warnings.add(file + ":" + linesOfKeys.get(path) + ": " + path + ": " + problem);
+        }
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Stores the value of a key. Dotted keys allow mistakes that are only warnings, since released versions start with them. */
+    private <T> void put(Map<String, T> target, String path, int line, T value) {
+        target.put(path, value);
+        Integer earlier = linesOfKeys.put(path, line);
+        if (earlier != null) {
+            warn(path, "overrides the same key in line " + earlier + "; remove one of them");
+        }
+        if (path.startsWith("nodes[]")) {
+            warn(path, "has no effect here; set it in an item of nodes");
+        }
     }
 
     /** The error for a missing key. It names the line of the list item that lacks the key, if there is one. */
@@ -180,7 +205,7 @@ final class ConfigTree {
             if (path.equals("cap")) {
                 throw wrongKind(path, node, "a mapping, such as {strategy: cp}");
             }
-            values.put(path, value(path, node, ConfigType.NAME));
+            put(values, path, line(node), value(path, node, ConfigType.NAME));
             return;
         }
         for (NodeTuple tuple : mapping.getValue()) {
@@ -199,13 +224,13 @@ final class ConfigTree {
         }
         Optional<ConfigKey> leaf = Spelling.keyAt(pattern);
         if (leaf.isPresent() && leaf.get().type() == ConfigType.TEXTS) {
-            texts.put(path, readTexts(path, node));
+            put(texts, path, line, readTexts(path, node));
         } else if (leaf.isPresent() && leaf.get().type().isList()) {
-            lists.put(path, readList(path, node, leaf.get().type()));
+            put(lists, path, line, readList(path, node, leaf.get().type()));
         } else if (leaf.isPresent()) {
-            values.put(path, value(path, node, leaf.get().type()));
+            put(values, path, line, value(path, node, leaf.get().type()));
         } else if (Spelling.isCapAlias(pattern)) {
-            values.put(path, value(path, node, ConfigType.NAME));
+            put(values, path, line, value(path, node, ConfigType.NAME));
         } else if (Spelling.isSection(pattern)) {
             readMapping(path, pattern, node);
         } else if (Spelling.isSection(pattern + "[]")) {
@@ -228,8 +253,8 @@ final class ConfigTree {
     }
 
     private List<ConfigValue> readList(String path, Node node, ConfigType type) {
-        if (!(node instanceof SequenceNode sequence) || sequence.getValue().isEmpty()) {
-            throw wrongKind(path, node, "a list with at least one value");
+        if (!(node instanceof SequenceNode sequence)) {
+            throw wrongKind(path, node, "a list");
         }
         List<ConfigValue> read = new ArrayList<>();
         for (Node item : sequence.getValue()) {

@@ -40,7 +40,7 @@ record ConfigValue(Path file, int line, String path, String written, String text
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]+:\\d+");
     private static final Pattern DIGITS = Pattern.compile("\\d{1,5}");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}|1000000000");
-    private static final Pattern SHARE = Pattern.compile("0(\\.\\d{1,9})?|1(\\.0{1,9})?");
+    private static final Pattern SHARE = Pattern.compile("(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d+)?");
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})(B|KiB|MiB|GiB)");
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
     private static final long MAX_SIZE = 1L << 40;
@@ -187,7 +187,7 @@ record ConfigValue(Path file, int line, String path, String written, String text
 
     /** A number from 0 to 1. */
     double share() {
-        if (!SHARE.matcher(text).matches()) {
+        if (!SHARE.matcher(text).matches() || Double.parseDouble(text) > 1) {
             throw wrong("'" + text + "' is not a number from 0 to 1, such as 0.01");
         }
         return Double.parseDouble(text);

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -48,6 +49,14 @@ public record LoggingConfig(
 
     static LoggingConfig read(ConfigTree tree) {
         Output output = ServerConfig.withDefault(tree, ConfigKey.MONITORING_LOGGING_OUTPUT, LoggingConfig::output);
+        // Words such as file, syslog or both name a destination in other products.
+        tree.value(ConfigKey.MONITORING_LOGGING_OUTPUT.path())
+                .filter(value -> output == Output.FILE && value.text().matches("[A-Za-z, ]+"))
+                .ifPresent(
+                        value -> tree.warn(
+                                value.path(),
+                                "'" + value.written()
+                                        + "' is taken as the name of a file; write stderr, stdout, or a path such as ./balsa.log"));
         return new LoggingConfig(
                 tree.value(ConfigKey.MONITORING_LOGGING_LEVEL.path()).map(value -> value.oneOf(LEVELS)),
                 ServerConfig.withDefault(
@@ -61,9 +70,9 @@ public record LoggingConfig(
     }
 
     private static Output output(ConfigValue value) {
-        return switch (value.text()) {
-            case "stderr" -> Output.STDERR;
-            case "stdout" -> Output.STDOUT;
+        return switch (value.text().toLowerCase(Locale.ROOT)) {
+            case "stderr", "console", "/dev/stderr" -> Output.STDERR;
+            case "stdout", "/dev/stdout" -> Output.STDOUT;
             default -> Output.FILE;
         };
     }

@@ -90,6 +90,11 @@ public record MonitoringConfig(
                 .map(ConfigValue::flag)
                 .orElse(!endpoints.isEmpty());
         if (!isEnabled) {
+            if (tree.value(ConfigKey.MONITORING_METRICS_ENABLED.path()).isEmpty()) {
+                tree.warn(
+                        ConfigKey.MONITORING_METRICS_INTERVAL.path(),
+                        "has no effect, since no port serves the metrics; set http.endpoints");
+            }
             return List.of();
         }
         return addresses.isEmpty()

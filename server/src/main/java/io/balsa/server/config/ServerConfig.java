@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -42,6 +43,8 @@ import java.util.function.UnaryOperator;
  * @param maxConnections how many clients may connect; empty for as many as fit into the memory budget
  * @param maxStateBytes how much heap the replicated state may take; empty for the usual share
  * @param clientKeys the keys in the file that only clients use
+ * @param capKeys the keys in the file from which {@code cap} was read
+ * @param warnings about other keys that do less than they say, each with its line and the reason
  */
 public record ServerConfig(
         String clusterId,
@@ -69,7 +72,9 @@ public record ServerConfig(
         Map<String, String> otherClusters,
         Optional<CapOptions> cap,
         List<String> clientKeys,
-        MonitoringConfig monitoring) {
+        MonitoringConfig monitoring,
+        Set<String> capKeys,
+        List<String> warnings) {
     private static final int MOST_CHECKS = 1_000;
     private static final int MAX_CONNECTIONS = 1_000_000;
     private static final int MAX_COUNT = 1_000_000_000;
@@ -185,7 +190,10 @@ public record ServerConfig(
                 tree.texts(ConfigKey.TRANSACTIONS_CLUSTERS.path()),
                 readCap(tree),
                 ClientKeys.read(tree),
-                MonitoringConfig.read(tree));
+                MonitoringConfig.read(tree),
+                Set.copyOf(capTexts(tree).keySet()),
+                // Last, since reading the values adds to them.
+                tree.warnings());
         checkTogether(tree, config, self);
         return config;
     }
@@ -234,10 +242,15 @@ public record ServerConfig(
                 withDefault(tree, ConfigKey.SNAPSHOT_MAX_TRANSFER_RATE, value -> value.size(MIN_TRANSFER_RATE)));
     }
 
-    private static Optional<CapOptions> readCap(ConfigTree tree) {
+    private static Map<String, String> capTexts(ConfigTree tree) {
         Map<String, String> texts = tree.textsBelow("cap");
         texts.putAll(tree.textsBelow("consistency"));
         texts.putAll(tree.textsBelow("fault_tolerance"));
+        return texts;
+    }
+
+    private static Optional<CapOptions> readCap(ConfigTree tree) {
+        Map<String, String> texts = capTexts(tree);
         if (texts.isEmpty()) {
             return Optional.empty();
         }

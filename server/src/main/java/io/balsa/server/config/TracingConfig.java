@@ -17,6 +17,11 @@ public record TracingConfig(String service, double share, Optional<URI> endpoint
                 ServerConfig.withDefault(tree, ConfigKey.MONITORING_TRACING_SERVICE, ConfigValue::name),
                 ServerConfig.withDefault(tree, ConfigKey.MONITORING_TRACING_SAMPLE, ConfigValue::share),
                 tree.value(ConfigKey.MONITORING_TRACING_ENDPOINT.path()).map(ConfigValue::url));
+        if (tree.value(ConfigKey.MONITORING_TRACING_ENABLED.path()).isEmpty()) {
+            for (String path : tree.textsBelow("monitoring.tracing").keySet()) {
+                tree.warn(path, "has no effect, since tracing is off by default; set monitoring.tracing.enabled");
+            }
+        }
         return ServerConfig.withDefault(tree, ConfigKey.MONITORING_TRACING_ENABLED, ConfigValue::flag)
                 ? Optional.of(config)
                 : Optional.empty();

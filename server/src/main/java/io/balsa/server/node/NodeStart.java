@@ -52,6 +52,7 @@ public final class NodeStart {
             AccessObserver audit,
             Optional<NodeTracing> tracing) {
         requireNoDataAround(config);
+        config.warnings().forEach(warning -> LOG.warn("{}", warning));
         if (!config.clientKeys().isEmpty()) {
             LOG.info(
                     "these keys affect only clients that read this file with ServiceClients.fromFile: {}",

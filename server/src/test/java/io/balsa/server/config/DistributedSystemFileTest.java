@@ -40,9 +40,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -178,9 +181,59 @@ class DistributedSystemFileTest {
 
     @Test
     void theTableHasTheKeysOfTheExample() throws IOException {
-        assertThat(keysOf("", new Load(LoadSettings.builder().build()).loadFromString(Files.readString(EXAMPLE))))
+        assertThat(keysOf("", new Load(LoadSettings.builder().build()).loadFromString(exampleWithAllKeys())))
                 .filteredOn(key -> !key.matches("(cluster|node|cap\\.maps)\\..*"))
                 .hasSameElementsAs(effects().map(Effect::key).toList());
+    }
+
+    private static String exampleWithAllKeys() throws IOException {
+        return Files.readString(EXAMPLE).replaceAll("# (\\w+_consistency:)", "$1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    network.rpc_timeout | 1s | 2s | rpcTimeout | PT2S
+                    cap.strategy | cp | ap | cap.strategy | AP
+                    consistency.level | strong | weak | cap.consistency.level | WEAK
+                    monitoring.logging.topics | [raft] | [] | monitoring.logging.topics | {}
+                    transactions.clusters | {us: a} | {eu: b} | otherClusters | {eu=b}
+                    """)
+    void aDottedKeyOverridesItsNestedTwinWithAWarning(
+            String key, String nested, String dotted, String accessors, String expected) throws Exception {
+        Path file = file(key, nested, key + ": " + dotted);
+        assertThat(resultOf(file, accessors)).isEqualTo(expected);
+        assertThat(ServerConfig.read(file).warnings())
+                .containsExactly(file + ":5: " + key + ": overrides the same key in line 4; remove one of them");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "monitoring.logging.output, syslog, is taken as the name of a file",
+        "monitoring.tracing.sample, 1, tracing is off",
+        "monitoring.metrics.interval, 5s, no port serves the metrics",
+        "nodes[].role, worker, set it in an item of nodes"
+    })
+    void aKeyWithoutItsEffectHasAWarning(String key, String value, String reason) throws IOException {
+        assertThat(ServerConfig.read(file("network.rpc_timeout", "1s", key + ": " + value))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("node.yaml:5: " + key + ": ", reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "docs/examples/node1.yaml",
+                "docs/examples/node2.yaml",
+                "docs/examples/node3.yaml",
+                "server/src/dist/conf/balsa.yaml"
+            })
+    void aShippedFileHasNoWarning(String name) {
+        assertThat(ServerConfig.read(Repository.file(name)).warnings()).isEmpty();
     }
 
     private static Stream<String> keysOf(String path, Object yaml) {
@@ -208,8 +261,8 @@ class DistributedSystemFileTest {
 
     @Test
     @Tag("slow")
-    void theExampleRunsACluster() throws IOException {
-        start(Files.readString(EXAMPLE));
+    void theExampleRunsACluster() throws Throwable {
+        assertThat(logOf(() -> start(Files.readString(EXAMPLE)))).doesNotContain("[WARN]");
         assertThat(nodes.get(0).node().health().findings())
                 .noneMatch(finding -> finding.part().equals("zone"));
         nodes.get(0).run("kv", "put", "greeting", "hello", "--timeout", "1m").succeeded();
@@ -261,7 +314,7 @@ class DistributedSystemFileTest {
     @Test
     @Tag("slow")
     void theWeakestSettingsServeReadsWithoutAQuorumButGrantNoLock() throws IOException {
-        start(Files.readString(EXAMPLE)
+        start(exampleWithAllKeys()
                 .replace("level: strong", "level: eventual")
                 .replace(": quorum", ": one")
                 .replace("strategy: cp", "strategy: ap")
@@ -307,8 +360,45 @@ class DistributedSystemFileTest {
 
     @Test
     @Tag("slow")
-    void aNodeLogsTheKeysThatDoNotAffectIt() {
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
+    void aNodeLogsTheKeysThatDoNotAffectIt() throws Throwable {
+        assertThat(logOf(() -> nodes.add(new NodePlace()
+                        .start(
+                                "shop",
+                                directory.resolve("n1"),
+                                "network: {retry: {backoff: 3}}",
+                                "monitoring: {tracing: {sample: 1}}",
+                                "consistency: {level: weak, write_consistency: one, read_consistency: one}",
+                                "fault_tolerance: {recovery: {data_sync_strategy: full}}"))))
+                .contains(
+                        "fromFile: network.retry.backoff",
+                        "monitoring.tracing.sample: has no effect",
+                        "consistency.level applies",
+                        "write_consistency: one affects",
+                        "read_consistency: one affects",
+                        "data_sync_strategy");
+    }
+
+    @Test
+    @Tag("slow")
+    void aQuorumUnderCpHasAWarningAndLeavesMapsWritableOnOneNode() throws Throwable {
+        assertThat(logOf(() -> start(exampleWithAllKeys())))
+                .contains("[WARN] write_consistency: quorum does not apply");
+        nodes.remove(2).close();
+        nodes.remove(1).close();
+        nodes.get(0).run("map", "put", "flags", "dark", "on", "--timeout", "1m").succeeded();
+    }
+
+    /** What the nodes that this thread starts log about their settings. */
+    private static String logOf(Executable start) throws Throwable {
+        Thread starter = Thread.currentThread();
+        ListAppender<ILoggingEvent> log = new ListAppender<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (Thread.currentThread().equals(starter)) {
+                    super.append(event);
+                }
+            }
+        };
         log.start();
         List<Logger> loggers = Stream.of(NodeStart.class, CapStart.class)
                 .map(type -> (Logger) LoggerFactory.getLogger(type))
@@ -318,28 +408,13 @@ class DistributedSystemFileTest {
             logger.addAppender(log);
         }
         try {
-            nodes.add(new NodePlace()
-                    .start(
-                            "shop",
-                            directory.resolve("n1"),
-                            "network: {retry: {backoff: 3}}",
-                            "consistency: {level: weak, write_consistency: one, read_consistency: one}",
-                            "fault_tolerance: {recovery: {data_sync_strategy: full}}"));
+            start.execute();
         } finally {
             for (Logger logger : loggers) {
                 logger.detachAppender(log);
                 logger.setLevel(null);
             }
         }
-        // Other tests may still be appending.
-        synchronized (log) {
-            assertThat(log.list.toString())
-                    .contains(
-                            "fromFile: network.retry.backoff",
-                            "consistency.level applies",
-                            "write_consistency: one affects",
-                            "read_consistency: one affects",
-                            "data_sync_strategy");
-        }
+        return log.list.toString();
     }
 }

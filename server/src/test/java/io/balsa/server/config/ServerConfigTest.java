@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,7 +134,9 @@ class ServerConfigTest {
                                                 LogTopic.NETWORK,
                                                 Optional.of("debug"))),
                                 Optional.of(new TracingConfig(
-                                        "locks", 0.5, Optional.of(URI.create("https://collector:4318")))))));
+                                        "locks", 0.5, Optional.of(URI.create("https://collector:4318"))))),
+                        Set.of(),
+                        List.of()));
         assertThat(config.self().endpoint()).isEqualTo("[::1]:7101");
     }
 

@@ -21,7 +21,7 @@ public final class ServedNode implements AutoCloseable {
     private ServedNode(ServerConfig config) {
         port = NodeStart.openMonitoring(config);
         audit = NodeStart.openAuditLog(config);
-        cap = new CapStart(config.cap());
+        cap = new CapStart(config.cap(), config.capKeys());
         node = NodeStart.start(config, List.of(), cap, audit, Optional.empty());
         port.show(node);
         NodeStart.beginCap(config, cap, node);

@@ -136,7 +136,7 @@ public final class CertificateAuthority {
                 pem("CERTIFICATE", signed), pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
     }
 
-    private static byte[] sign(
+    static byte[] sign(
             PrivateKey signer,
             byte[] issuer,
             byte[] subject,
@@ -163,7 +163,7 @@ public final class CertificateAuthority {
         }
     }
 
-    private static KeyPair newKey() {
+    static KeyPair newKey() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
@@ -183,7 +183,7 @@ public final class CertificateAuthority {
         }
     }
 
-    private static byte[] commonName(String name) {
+    static byte[] commonName(String name) {
         return Der.sequence(Der.set(Der.sequence(Der.identifier("2.5.4.3"), Der.text(name))));
     }
 
@@ -210,7 +210,7 @@ public final class CertificateAuthority {
         }
     }
 
-    private static String pem(String type, byte[] content) {
+    static String pem(String type, byte[] content) {
         String lines =
                 Base64.getMimeEncoder(BYTES_IN_LINE * 4 / 3, new byte[] {'\n'}).encodeToString(content);
         return "-----BEGIN " + type + "-----\n" + lines + "\n-----END " + type + "-----\n";

@@ -137,7 +137,7 @@ final class CertificateCheck extends X509ExtendedTrustManager {
         return new CertificateException(name(chain[0]) + reason, cause);
     }
 
-    private static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
+    static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
         try {
             certificate.verify(authority.getPublicKey());
             return true;

@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -19,11 +20,17 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * The content of the files of {@link TlsOptions} at one time.
  *
  * @param own the certificate of this process; empty if it has none
+ * @param chain that certificate and its CAs, in the order of expiry
  * @param general for connections that this process opens, and those of its clients
  * @param ofNodes for connections that only nodes may open
  * @param clients checks the certificates of clients
  */
-record LoadedFiles(Optional<X509Certificate> own, SSLContext general, SSLContext ofNodes, CertificateCheck clients) {
+record LoadedFiles(
+        Optional<X509Certificate> own,
+        List<ChainInUse.Link> chain,
+        SSLContext general,
+        SSLContext ofNodes,
+        CertificateCheck clients) {
     /** @throws TlsFileException if a file can't be used */
     static LoadedFiles read(TlsOptions options) {
         List<X509Certificate> authorities = PemFiles.certificates(options.authority());
@@ -38,12 +45,19 @@ record LoadedFiles(Optional<X509Certificate> own, SSLContext general, SSLContext
                     options.clientsNeedCertificate() ? CertificateCheck.Clients.TRUSTED : CertificateCheck.Clients.ALL);
             return new LoadedFiles(
                     chain.map(certificates -> certificates.get(0)),
+                    chain.map(presented -> ChainInUse.of(options, presented, authorities))
+                            .orElse(List.of()),
                     context(keys, clients),
                     context(keys, new CertificateCheck(rules, options.authority(), CertificateCheck.Clients.NODES)),
                     clients);
         } catch (GeneralSecurityException e) {
             throw new TlsFileException(options.authority(), "can't be used: " + e, e);
         }
+    }
+
+    /** The certificates of the chain that should be replaced now, the most urgent first. */
+    Stream<ChainInUse.Link> expiring() {
+        return chain.stream().filter(link -> CertificateDates.endsSoon(link.certificate()));
     }
 
     private static OwnCertificate own(TlsOptions options, List<X509Certificate> chain) {

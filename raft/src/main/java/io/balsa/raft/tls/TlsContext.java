@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -123,14 +122,23 @@ public final class TlsContext {
                         + CertificateDates.lastDay(own));
     }
 
-    /** For how long the certificate of this process is still valid; empty if it has none. */
+    /** For how long the certificate of this process and all its CAs are still valid; empty if it has none. */
     public Optional<Duration> ownCertificateRemains() {
-        return current().own().map(CertificateDates::remaining);
+        return current().chain().stream().findFirst().map(link -> CertificateDates.remaining(link.certificate()));
     }
 
-    /** Whether the certificate of this process should be replaced now. */
+    /** Whether the certificate of this process, or one of its CAs, should be replaced now. */
     public boolean endsSoon() {
-        return current().own().filter(CertificateDates::endsSoon).isPresent();
+        return current().expiring().findAny().isPresent();
+    }
+
+    /** Names the CA that should be replaced now, with its file and expiry; empty if there is none, or the own certificate is more urgent. */
+    public Optional<String> expiringIssuer() {
+        LoadedFiles loaded = current();
+        return loaded.expiring()
+                .findFirst()
+                .filter(link -> !link.certificate().equals(loaded.own().orElseThrow()))
+                .map(ChainInUse.Link::expiry);
     }
 
     /** Why changed files can't be used, for a node's warning. Never blocks. */
@@ -182,12 +190,7 @@ public final class TlsContext {
     }
 
     private void warnBeforeTheEnd() {
-        Optional<X509Certificate> ending = files.own().filter(CertificateDates::endsSoon);
-        ending.ifPresent(own -> LOG.warn(
-                "{} in {} ends on {}: replace the file; no restart is needed",
-                CertificateCheck.name(own),
-                options.certificate().orElseThrow(),
-                CertificateDates.lastDay(own)));
+        files.expiring().forEach(link -> LOG.warn("{}: replace the file; no restart is needed", link.expiry()));
     }
 
     /** Changes when a file is written or replaced, also through a symbolic link. */

@@ -60,7 +60,9 @@ class MemberCommandsTest {
             assertThat(back).containsEntry("done", true).containsEntry("leader", "n1");
             assertThat(run(n1, "leader", "transfer", "--timeout", "30s").out()).isEqualTo("n2 leads now\n");
             assertThat(run(n2, "leader", "transfer", "--to", "n2").out()).isEqualTo("n2 leads now\n");
-            run(n2, "member", "remove", "n1", "--timeout", "30s").succeeded();
+            Cli.Result removal = run(n2, "member", "remove", "n1", "--timeout", "30s");
+            assertThat(removal.succeeded()).isEqualTo("n1 is not a member any more, and may be stopped\n");
+            assertThat(removal.err()).contains("if n1 restarts with cluster.follow_node_list", "To remove it for good");
             Map<String, Object> members =
                     run(n2, "member", "list", "--output", "json").json();
             assertThat(members).containsEntry("leader", "n2").containsEntry("removed", List.of("n1"));

@@ -244,6 +244,9 @@ public final class NodeParts implements AutoCloseable {
         data.directory().ifPresent(directory -> kind.recordIn(directory.path()));
         warnOfDelays(node);
         node.start();
+        if (!settings.onlyJoins()) {
+            policy.bootstrapRisk(settings.voters().keySet()).ifPresent(risk -> LOG.warn("node {}: {}", name, risk));
+        }
         if (!settings.followsList) {
             settings.dataDirectory().ifPresent(OwnListEntry::delete);
         }

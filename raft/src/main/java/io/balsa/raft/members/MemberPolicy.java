@@ -52,6 +52,16 @@ public final class MemberPolicy implements MemberCommands {
         return workers.contains(id.name());
     }
 
+    /** The warning for a node that may bootstrap with these {@code listed} voters, if it would wait for none of the members that have its data. */
+    public Optional<String> bootstrapRisk(Collection<NodeId> listed) {
+        return listed.size() == 1 && !workers.isEmpty()
+                ? Optional.of("it is the only voter in " + names.list
+                        + ". If it loses its data and no worker responds at its next start,"
+                        + " it bootstraps a second, empty cluster. List three voters, or set " + names.join
+                        + " on it once the cluster exists")
+                : Optional.empty();
+    }
+
     /** Notes whether a peer's own list has it as a worker. */
     void noteRole(NodeId peer, Announcement list) {
         announcedAsWorker.put(peer, list.workers().contains(peer.name()));

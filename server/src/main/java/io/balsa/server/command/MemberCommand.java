@@ -88,7 +88,8 @@ public final class MemberCommand {
                 "Remove a node from the cluster. A leader transfers leadership.",
                 "The removed node reports its removal and keeps running, without affecting the cluster, until"
                         + " you stop it. Its data can never rejoin. Its ID can, with an empty data directory: see "
-                        + "`member restore`."
+                        + "`member restore`.",
+                "With cluster.follow_node_list and cluster.restore_lost_nodes, a restart undoes the removal. To remove a node for good, stop it and delete it from all node lists."
             })
     static void remove(
             @Parameters(paramLabel = "ID", description = "Node ID.") String id,
@@ -100,6 +101,7 @@ public final class MemberCommand {
                 () -> new MembershipChange.Remove(present(cluster, id, Configuration::members)),
                 () -> id + " is not a member any more, and "
                         + (cluster.group().isEmpty() ? "may be stopped" : "may close the group"));
+        noteRejoin(cluster, output, id);
     }
 
     @Command(
@@ -117,6 +119,9 @@ public final class MemberCommand {
                 () -> new MembershipChange.Replace(
                         present(cluster, old, Configuration::voters), promoted(cluster, replacement)),
                 () -> replacement + " votes now in place of " + old);
+        if (!nodeId(old).name().equals(nodeId(replacement).name())) {
+            noteRejoin(cluster, output, old);
+        }
     }
 
     @Command(
@@ -137,6 +142,20 @@ public final class MemberCommand {
                 output,
                 () -> new MembershipChange.Move(nodeId(id), reachable(address)),
                 () -> "the other nodes reach " + id + " at " + address + " now");
+    }
+
+    /** The settings at the removed node's next start decide, which no member knows. Hosts of many groups have no such settings. */
+    private static void noteRejoin(Cluster cluster, Output output, String id) {
+        if (!cluster.group().isEmpty()) {
+            return;
+        }
+        String settings = cluster.isOfApplication()
+                ? "followMemberList() and restoreLostMembers()"
+                : "cluster.follow_node_list and cluster.restore_lost_nodes, as in the Kubernetes manifest";
+        output.note(
+                "if " + id + " restarts with " + settings
+                        + ", it rejoins in its listed role. To remove it for good, stop it,"
+                        + " and delete it from the list of every node, including its own; in a StatefulSet, then lower `replicas`");
     }
 
     /** A node that loses its disk relies on its list: if that names no other node, it could found a second cluster. */

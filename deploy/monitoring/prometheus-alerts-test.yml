@@ -68,6 +68,31 @@ tests:
       - {series: 'balsa_health{cluster="c",group="b",node="n1",part="leader"}', values: '1x80'}
     promql_expr_test:
       - {expr: 'count by (alertname, group) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="BalsaHasNoLeader",group="b"}', value: 1}]}
+  - name: only voters raise critical alerts
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa",instance="i"}', values: '1x80'}
+      - {series: 'balsa_raft_follower_silence_seconds{cluster="c",node="n1",member="n2"}', values: '30x80'}
+      - {series: 'balsa_raft_follower_learner{cluster="c",node="n1",member="n2"}', values: '0x80'}
+      - {series: 'balsa_health{cluster="c",node="n2",part="halt"}', values: '2x80'}
+      - {series: 'balsa_raft_learner{cluster="c",node="n2"}', values: '0x80'}
+      - {series: 'balsa_raft_follower_silence_seconds{cluster="c",node="n1",member="w1"}', values: '30x80'}
+      - {series: 'balsa_raft_follower_learner{cluster="c",node="n1",member="w1"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",node="w1",part="halt"}', values: '2x80'}
+      - {series: 'balsa_raft_learner{cluster="c",node="w1"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",node="w2",part="heap"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",node="n2",part="requests"}', values: '1x80'}
+      - {series: 'balsa_health{cluster="c",node="w1",part="requests"}', values: '1x80'}
+    promql_expr_test:
+      - expr: 'count by (alertname, severity, node, member) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="BalsaMemberIsSilent",severity="critical",node="n1",member="n2"}', value: 1}
+          - {labels: '{alertname="BalsaMemberIsSick",severity="critical",node="n2"}', value: 1}
+          - {labels: '{alertname="BalsaLearnerIsSilent",severity="warning",node="n1",member="w1"}', value: 1}
+          - {labels: '{alertname="BalsaLearnerIsUnhealthy",severity="warning",node="w1"}', value: 2}
+          - {labels: '{alertname="BalsaSettingsRejectRequests",severity="critical",node="n2"}', value: 1}
+          - {labels: '{alertname="BalsaMemberIsSlow",severity="warning",node="w2"}', value: 1}
   - name: everything else
     interval: 15s
     input_series:

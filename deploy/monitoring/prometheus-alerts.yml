@@ -32,22 +32,43 @@ groups:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} does not reach the leader{{ with $labels.group }} in group {{ . }}{{ end }}"
           description: "The other nodes have a leader. Check the network of this node, and its log."
       - alert: BalsaMemberIsSilent
-        expr: balsa_raft_follower_silence_seconds > 10
+        expr: balsa_raft_follower_silence_seconds > 10 unless balsa_raft_follower_learner == 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "Member {{ $labels.member }} of cluster {{ $labels.cluster }} does not answer the leader"
           description: "The cluster survives fewer further failures. Start the node again, or replace it."
       - alert: BalsaMemberIsSick
-        expr: balsa_health == 2
+        expr: balsa_health == 2 unless ignoring (part) balsa_raft_learner == 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} is halted, hung, behind or corrupt ({{ $labels.part }})"
           description: "It can't stand in for another node. balsa health and its log say what to do."
+      - alert: BalsaLearnerIsSilent
+        expr: balsa_raft_follower_silence_seconds > 10 and balsa_raft_follower_learner == 1
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Worker or learner {{ $labels.member }} of cluster {{ $labels.cluster }} does not answer the leader"
+          description: "The quorum is not affected. Check its log and start it, or remove it."
+      - alert: BalsaLearnerIsUnhealthy
+        expr: (balsa_health == 2 or balsa_health{part="requests"} == 1) and ignoring (part) balsa_raft_learner == 1
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "Worker or learner {{ $labels.node }} of cluster {{ $labels.cluster }} can't serve its clients ({{ $labels.part }})"
+          description: "The quorum is not affected. balsa health and its log say what to do."
+      - alert: BalsaSettingsRejectRequests
+        expr: balsa_health{part="requests"} == 1 unless ignoring (part) balsa_raft_learner == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.cluster }} rejects requests because of its cap settings"
+          description: "balsa health names the setting. Start the missing nodes, or change it."
       # The other parts have rules of their own. What the groups of a host share raises one alert for all of them.
       - alert: BalsaMemberIsSlow
-        expr: balsa_health{part!~"leader|contact|network|state|certificate|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
+        expr: balsa_health{part!~"leader|contact|network|state|certificate|requests|disk|memory|connections|service"} == 1 or max without (group) (balsa_health{part=~"disk|memory|connections|service"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -98,8 +119,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of node {{ $labels.node }} of cluster {{ $labels.cluster }} ends in {{ $value | humanizeDuration }}"
-          description: "After that, other nodes and clients refuse the node. Replace the file; no restart is needed."
+          summary: "The certificate chain of node {{ $labels.node }} of cluster {{ $labels.cluster }} ends in {{ $value | humanizeDuration }}"
+          description: "After that, other nodes and clients may reject the node. balsa health names the certificate, which may be that of a CA. Replace the file; no restart is needed."
       - alert: BalsaRefusesRequests
         expr: sum by (cluster, node, kind, reason) (rate(balsa_requests_failed_total{reason=~"busy|no_room|unavailable|unknown"}[5m])) > 1
         for: 2m

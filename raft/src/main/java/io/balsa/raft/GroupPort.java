@@ -104,7 +104,10 @@ record GroupPort(
                                 capacity.connections(limits.maxConnections())),
                         ApplicationThreads.shared()));
         parts.reportTasksTo(port.monitor.services());
-        tls.context().ifPresent(context -> port.monitor.watch("tls", context::failure));
+        tls.context().ifPresent(context -> {
+            port.monitor.watch("tls", context::failure);
+            port.monitor.watchIssuers(context::expiringIssuer);
+        });
         return port;
     }
 

@@ -58,7 +58,16 @@ final class CapacityRules {
                         + " stops and keeps its data. Delete other files there, or enlarge the disk");
     }
 
-    private static Reading certificate(NodeId node, CertificateLife life) {
+    static Reading issuer(NodeId node, String expiry) {
+        return Reading.warning(
+                Part.CERTIFICATE,
+                "",
+                node,
+                "node " + node + " depends on a CA that must be renewed: " + expiry
+                        + ". Replace it, and reissue the node's certificate if the CA's key changes; no restart is needed");
+    }
+
+    static Reading certificate(NodeId node, CertificateLife life) {
         if (!life.endsSoon()) {
             return Reading.well(Part.CERTIFICATE, "", time -> "node " + node + " has a new certificate");
         }

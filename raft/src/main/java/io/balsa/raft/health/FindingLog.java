@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Logs a finding once it has lasted for its delay or becomes a problem, again after a minute, after ten more, then every hour, and when it is gone.
@@ -116,6 +117,10 @@ public final class FindingLog {
 
     /** Takes what a member knows of its group. Only the leader logs silent voters, and a node that takes no part says why elsewhere. */
     public void update(MemberRules.View view, long elapsedNanos) {
+        update(view, List.of(), elapsedNanos);
+    }
+
+    void update(MemberRules.View view, List<Reading> more, long elapsedNanos) {
         NodeStatus status = view.status();
         boolean leads = status.role() == Role.LEADER;
         boolean takesPart = status.exclusion().isEmpty() && !status.voters().isEmpty();
@@ -124,7 +129,7 @@ public final class FindingLog {
         }
         ledTerm = leads ? status.term() : 0;
         log(
-                MemberRules.of(view).stream()
+                Stream.concat(MemberRules.of(view).stream(), more.stream())
                         .filter(reading -> takesPart && (leads || reading.part() != Part.CONTACT))
                         .toList(),
                 elapsedNanos);

@@ -59,12 +59,18 @@ public final class HealthVerdict {
         for (NodeStatus status :
                 answers.stream().sorted(Comparator.comparing(NodeStatus::id)).toList()) {
             List<Reading> readings = CapacityRules.of(status.id(), HostUsage.of(status), false);
+            if (first(findings, status.id(), Part.CERTIFICATE::isNamedBy).isPresent()) {
+                // Only the node's own warning says which certificate of its chain expires.
+                readings.removeIf(reading ->
+                        reading.part() == Part.CERTIFICATE && reading.finding().isPresent());
+            }
             all.removeIf(finding -> finding.member().equals(status.id())
                     && readings.stream().anyMatch(reading -> reading.part().isNamedBy(finding)));
             Reading.findings(readings)
                     .forEach(finding -> (Part.CONNECTIONS.isNamedBy(finding) ? fullPorts : all).add(finding));
         }
         all.removeIf(MemberRules::isAboutContact);
+        all.addAll(Reading.findings(LearnerRules.contacts(best.progress())));
         all.addAll(Reading.findings(MemberRules.slowNetworks(best.progress())));
         return judge(best, all, fullPorts, voter -> problemOf(voter, best, answers, failures));
     }

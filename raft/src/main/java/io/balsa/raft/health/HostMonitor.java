@@ -50,6 +50,11 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         default List<Reading> zones() {
             return List.of();
         }
+
+        /** See {@link LearnerRules#heaps}. */
+        default List<Reading> heaps() {
+            return List.of();
+        }
     }
 
     private final NodeId self;
@@ -62,13 +67,15 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     private final Set<Member> announced = ConcurrentHashMap.newKeySet();
     private final Map<Member, FindingLog> zoneLogs = new ConcurrentHashMap<>();
     private volatile Optional<HostUsage.Disk> disk = Optional.empty();
-    private volatile Optional<CertificateLife> certificate = Optional.empty();
+    private volatile Supplier<Optional<String>> expiringIssuer = Optional::empty;
+    private volatile List<Reading> certificate = List.of();
     private volatile List<Health.Finding> findings = List.of();
     private volatile Runnable stop = () -> {};
     private volatile boolean isClosed;
 
     // Used by the watchdog only.
     private final FindingLog usageLog = new FindingLog("");
+    private final FindingLog certificateLog = new FindingLog("");
     private final FindingLog serviceLog = new FindingLog("");
     private final FindingLog policyLog = new FindingLog("");
     private final Map<Member, FindingLog> followed = new HashMap<>();
@@ -118,6 +125,7 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         }
         refresh();
         usageLog.update(self, usage(), ROUND_NANOS);
+        certificateLog.log(certificate, ROUND_NANOS);
         serviceLog.log(services.readings(), ROUND_NANOS);
         policyLog.log(PolicyRules.readings(self, policyFindings()), ROUND_NANOS);
         peers.round(messages, ownFindings());
@@ -128,16 +136,22 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     private void sampleFiles() {
         // Files.getFileStore would read the whole list of mounted file systems.
         disk = directory.map(file -> new HostUsage.Disk(file.getUsableSpace(), file.getTotalSpace()));
-        certificate = certificates.get();
+        certificate = expiringIssuer
+                .get()
+                .map(expiry -> CapacityRules.issuer(self, expiry))
+                .or(() -> certificates.get().map(life -> CapacityRules.certificate(self, life)))
+                .stream()
+                .toList();
     }
 
     private HostUsage usage() {
-        return meters.get().with(disk, certificate);
+        return meters.get().with(disk, Optional.empty());
     }
 
     /** Updates the findings now, and not only with the next round. Does no I/O. */
     public synchronized void refresh() {
         List<Reading> readings = CapacityRules.of(self, usage(), false);
+        readings.addAll(certificate);
         readings.addAll(services.readings());
         findings = Reading.findings(readings);
     }
@@ -181,7 +195,8 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
         }
         followed.entrySet().removeIf(entry -> {
             Optional<MemberRules.View> view = entry.getKey().view();
-            view.ifPresent(current -> entry.getValue().update(current, ROUND_NANOS));
+            view.ifPresent(
+                    current -> entry.getValue().update(current, entry.getKey().heaps(), ROUND_NANOS));
             return view.isEmpty()
                     || (entry.getValue().isQuiet() && !entry.getKey().needsAttention());
         });
@@ -211,6 +226,11 @@ public final class HostMonitor implements NodeHost, AutoCloseable {
     /** Warns while a background task keeps failing. */
     public void watch(String name, FallibleTask task) {
         services.register(FallibleTask.PREFIX + name, task);
+    }
+
+    /** Lets the certificate's warning name the CA that causes it. The supplier may read files. */
+    public void watchIssuers(Supplier<Optional<String>> expiring) {
+        expiringIssuer = expiring;
     }
 
     public NodeServices services() {

@@ -16,9 +16,9 @@ import java.util.Set;
 /** Finds a missing leader, voters that are down, and slow networks. Each member derives these warnings itself, and sends them to no other. Pure functions. */
 public final class MemberRules {
     /** An election usually ends sooner. */
-    private static final Duration USUAL_ELECTION = Duration.ofSeconds(3);
+    static final Duration USUAL_ELECTION = Duration.ofSeconds(3);
     /** A restart of a node usually ends sooner. */
-    private static final Duration USUAL_RESTART = Duration.ofSeconds(10);
+    static final Duration USUAL_RESTART = Duration.ofSeconds(10);
 
     private static final Duration USUAL_DISTURBANCE = Duration.ofSeconds(10);
 
@@ -26,7 +26,7 @@ public final class MemberRules {
      * What a member knows of its group.
      *
      * @param reachable the members that it has a connection to, and itself
-     * @param silent the voters that its leader does not hear
+     * @param silent the members that its leader does not hear
      */
     public record View(NodeStatus status, Set<NodeId> reachable, Set<NodeId> silent) {
         List<NodeId> unreachable() {
@@ -53,6 +53,9 @@ public final class MemberRules {
         List<Reading> readings = new ArrayList<>(List.of(leader(view)));
         if (status.leader().isPresent()) {
             status.configuration().allVoters().forEach(voter -> readings.add(contact(view, voter)));
+            status.configuration()
+                    .learners()
+                    .forEach(learner -> readings.add(LearnerRules.contact(learner, view.silent.contains(learner))));
             readings.addAll(slowNetworks(status.progress()));
         }
         return readings;
@@ -63,6 +66,10 @@ public final class MemberRules {
         if (status.exclusion().isPresent()) {
             return Reading.warning(
                     Part.LEADER, "", status.id(), status.exclusion().get().detail());
+        } else if (status.configuration().isLearner(status.id())) {
+            return status.leader().isPresent()
+                    ? LearnerRules.withLeader(status.id())
+                    : LearnerRules.withoutLeader(status.id(), view.unreachable());
         } else if (status.leader().isPresent()) {
             return Reading.well(
                     Part.LEADER,
@@ -102,18 +109,23 @@ public final class MemberRules {
 
     private static Reading contact(View view, NodeId voter) {
         if (!view.silent.contains(voter)) {
-            return Reading.well(
-                    Part.CONTACT, voter.value(), time -> "node " + voter + " answers again, after " + round(time));
+            return inContact(voter);
         }
         Configuration members = view.status.configuration();
         int voters = members.allVoters().size();
+        long silentVoters = view.silent.stream().filter(members::isVoter).count();
         int tolerance = HealthVerdict.failureTolerance(members, view.silent);
-        String explanation = ". The cluster works with " + (voters - view.silent.size()) + " of " + voters
+        String explanation = ". The cluster works with " + (voters - silentVoters) + " of " + voters
                 + " voters, and stops if " + (tolerance <= 0 ? "one more fails" : tolerance + 1 + " more fail")
                 + ". Start node " + voter + ", or replace it if its machine is lost: docs/membership.md";
         return Reading.warning(Part.CONTACT, voter.value(), voter, "node " + voter + " does not answer" + explanation)
                 .loggedAfter(
                         USUAL_RESTART, time -> "node " + voter + " has not answered for " + round(time) + explanation);
+    }
+
+    static Reading inContact(NodeId member) {
+        return Reading.well(
+                Part.CONTACT, member.value(), time -> "node " + member + " answers again, after " + round(time));
     }
 
     public static List<Reading> slowNetworks(List<MemberProgress> followers) {

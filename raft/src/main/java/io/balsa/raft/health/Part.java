@@ -31,7 +31,8 @@ public enum Part {
     CERTIFICATE,
     SERVICE,
     REQUESTS,
-    COPIES;
+    COPIES,
+    HEAP;
 
     private final String activity;
 

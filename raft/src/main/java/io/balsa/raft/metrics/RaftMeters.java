@@ -89,6 +89,11 @@ public final class RaftMeters implements AutoCloseable {
                         "seconds",
                         (leader, member) -> member.silentMillis() / MILLIS_PER_SECOND),
                 perFollower(
+                        "learner",
+                        "1 if a member is a worker or another learner, and 0 if it votes",
+                        null,
+                        (leader, member) -> member.voter() ? 0 : 1),
+                perFollower(
                         "round.trip",
                         "How long a member took to answer the leader's latest heartbeat",
                         "seconds",
@@ -181,6 +186,12 @@ public final class RaftMeters implements AutoCloseable {
     }
 
     private void bindMembers() {
+        gauge(
+                "balsa.raft.learner",
+                "1 if the node is a worker or another learner, and 0 if not",
+                null,
+                tags,
+                own -> own.members().isLearner(own.id()) ? 1 : 0);
         gauge("balsa.raft.members", "Members of the cluster", "members", tags, own -> {
             measureIfDue();
             return own.members().members().size();
@@ -264,12 +275,13 @@ public final class RaftMeters implements AutoCloseable {
                                 TlsContext::ownCertificateRemains)
                         .map(rest -> (double) rest.toSeconds())
                         .orElse(Double.POSITIVE_INFINITY))
-                .description("For how long the certificate of the node is still valid; infinite without a certificate")
+                .description(
+                        "For how long the certificate chain of the node is still valid; infinite without a certificate")
                 .tags(tags)
                 .register(registry));
         gauge(
                 "balsa.tls.certificate.ends.soon",
-                "1 if the certificate of the node should be replaced now, and 0 if not",
+                "1 if a certificate in the node's chain should be replaced now, and 0 if not",
                 null,
                 tags,
                 own -> tls.filter(TlsContext::endsSoon).isPresent() ? 1 : 0);

@@ -7,12 +7,14 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.health.HostMonitor;
+import io.balsa.raft.health.LearnerRules;
 import io.balsa.raft.health.MemberContacts;
 import io.balsa.raft.health.MemberRules;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Reading;
 import io.balsa.raft.health.ZoneRule;
 import io.balsa.raft.heap.FullHeap;
+import io.balsa.raft.heap.HaltReason;
 import io.balsa.raft.port.Clock;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.Health;
@@ -23,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -48,7 +49,7 @@ final class HealthView implements HostMonitor.Member {
         this.host = description.monitor;
         this.clock = description.clock;
         // A host first needs these rules when it loses a leader, which a full heap may cause.
-        FullHeap.prepare(MemberRules.class);
+        FullHeap.prepare(MemberRules.class, LearnerRules.class);
         this.description = description;
     }
 
@@ -87,6 +88,7 @@ final class HealthView implements HostMonitor.Member {
         RaftDriver.Observed now = driver.observed();
         return now.leader().isPresent()
                 && contacts.heard().containsAll(now.configuration().allVoters())
+                && contacts.heard().containsAll(now.configuration().learners())
                 && driver.progress().stream().noneMatch(MemberProgress::slow);
     }
 
@@ -96,10 +98,20 @@ final class HealthView implements HostMonitor.Member {
             return Optional.empty();
         }
         NodeStatus status = node.status();
-        return Optional.of(new MemberRules.View(
-                status,
-                node.reachableMembers(),
-                contacts.silent(status.configuration().allVoters(), clock.nanoTime())));
+        Set<NodeId> reachable = node.reachableMembers();
+        long now = clock.nanoTime();
+        // The leader has yet to hear a learner that has just joined.
+        List<NodeId> expected = status.configuration().members().stream()
+                .filter(member -> status.configuration().isVoter(member)
+                        || !reachable.contains(member)
+                        || contacts.stateOf(member, now).lastSeen().isPresent())
+                .toList();
+        return Optional.of(new MemberRules.View(status, reachable, contacts.silent(expected, now)));
+    }
+
+    @Override
+    public List<Reading> heaps() {
+        return LearnerRules.heaps(node.members(), description.directory::maxStateBytesOf);
     }
 
     @Override
@@ -121,6 +133,7 @@ final class HealthView implements HostMonitor.Member {
             }
         });
         findings.addAll(Reading.findings(zones()));
+        findings.addAll(Reading.findings(heaps()));
         return report.with(findings, Set.of(), node.metadata());
     }
 
@@ -142,10 +155,7 @@ final class HealthView implements HostMonitor.Member {
 
     private Health.Finding halt(Throwable cause) {
         return Part.HALT.finding(
-                node.id(),
-                true,
-                "has halted: " + Objects.requireNonNullElseGet(cause.getMessage(), cause::toString)
-                        + "; remove the cause, and restart it");
+                node.id(), true, "has halted: " + HaltReason.of(cause) + "; remove the cause, and restart it");
     }
 
     ClusterHealth verdict() {

@@ -1,6 +1,7 @@
 package io.balsa.raft.node;
 
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.heap.HaltReason;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.NodeState;
 import java.util.Optional;
@@ -103,7 +104,7 @@ final class NodeLife {
     /** Why a node that does not run takes no requests. */
     String whyNotRunning() {
         return haltCause()
-                .map(cause -> "node " + id + " halted: " + cause.getMessage())
+                .map(cause -> "node " + id + " halted: " + HaltReason.of(cause))
                 .orElseGet(() -> "node " + id + (stage.get() == Stage.NEW ? " has not started" : " was closed"));
     }
 

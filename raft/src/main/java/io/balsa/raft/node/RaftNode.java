@@ -6,6 +6,7 @@ import io.balsa.raft.core.NodeId;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.health.HealthReport;
 import io.balsa.raft.health.HostMonitor;
+import io.balsa.raft.heap.HaltReason;
 import io.balsa.raft.hosted.HostedMachine;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.members.MemberPolicy;
@@ -516,7 +517,7 @@ public final class RaftNode implements RaftService, AutoCloseable {
         } finally {
             try {
                 closeQuietly("transport", description.transport);
-                LOG.error("node {} halts", id, cause);
+                LOG.error("node {} halts: {}", id, HaltReason.of(cause), cause);
             } finally {
                 life.tellEnd();
             }
@@ -737,6 +738,9 @@ public final class RaftNode implements RaftService, AutoCloseable {
                 return new RaftNode(copy);
             } catch (RuntimeException | Error failure) {
                 copy.closeParts(failure);
+                if (HaltReason.isFullHeap(failure)) {
+                    LOG.error("node {} can't start: {}", copy.id, HaltReason.of(failure));
+                }
                 throw failure;
             }
         }

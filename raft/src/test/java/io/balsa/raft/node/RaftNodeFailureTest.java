@@ -20,6 +20,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes and the requests of their clients after failures. */
 class RaftNodeFailureTest extends ClusterTest {
@@ -113,6 +115,22 @@ class RaftNodeFailureTest extends ClusterTest {
         server.machine.crashWith(error);
         assertThat(server.propose("add a")).isInstanceOf(ClientResponse.Unknown.class);
         assertHaltedBy(server, error);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Java heap space, a larger heap (-Xmx)",
+        "GC overhead limit exceeded, a larger heap (-Xmx)",
+        "Metaspace, halted: Metaspace"
+    })
+    void aHaltRecommendsALargerHeapOnlyIfThatWasFull(String message, String expected) {
+        TestCluster.Server server = start(1);
+        OutOfMemoryError error = new OutOfMemoryError(message);
+        server.machine.crashWith(error);
+        server.propose("add a");
+        assertHaltedBy(server, error);
+        assertThat(server.node.health().findings()).singleElement().asString().contains(expected);
+        assertThat(server.node.whyNotReady()).contains(expected);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import ch.qos.logback.classic.Level;
 import io.balsa.cap.CapStart;
 import io.balsa.discovery.health.HealthChecker;
+import io.balsa.raft.heap.HaltReason;
 import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.logging.Log;
 import io.balsa.raft.port.Exclusion;
@@ -89,6 +90,11 @@ public final class ServeCommand implements Callable<Integer> {
             return serve();
         } catch (CommandFailure failure) {
             throw options.explained(failure);
+        } catch (RuntimeException | Error failure) {
+            if (HaltReason.isFullHeap(failure)) {
+                throw new CommandFailure(ExitCode.NODE_HALTED, "the node halted: " + HaltReason.of(failure), failure);
+            }
+            throw failure;
         } finally {
             options.close();
         }
@@ -241,11 +247,8 @@ public final class ServeCommand implements Callable<Integer> {
         Optional<NewerDataException> newer = NewerDataException.in(failure);
         return new CommandFailure(
                 newer.isPresent() ? ExitCode.DATA_NEWER : ExitCode.NODE_HALTED,
-                "node " + config.nodeId() + " halted: " + reason(newer.isPresent() ? newer.get() : failure.getCause()),
+                "node " + config.nodeId() + " halted: "
+                        + HaltReason.of(newer.isPresent() ? newer.get() : failure.getCause()),
                 failure);
-    }
-
-    private static String reason(Throwable cause) {
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

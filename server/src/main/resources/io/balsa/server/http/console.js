@@ -208,6 +208,8 @@ async function isLed(read) {
 new Part('cluster', async read => {
   const status = await readStatus(read);
   const time = duration(status.leaderUnchangedMillis);
+  // A learner can't tell a lost quorum from its own isolation.
+  const isCutOff = !hasLeader && (await read('/v1/members')).members.some(({id, role}) => id === status.id && role === 'learner');
   show(element('cluster-name'), status.cluster);
   document.title = `${hasLeader ? '' : 'No leader – '}Balsa ${status.cluster}`;
   show(element('summary'), hasLeader ? `${status.leader} leads` : 'There is no leader');
@@ -215,7 +217,8 @@ new Part('cluster', async read => {
     ? '' : ` The state takes ${megabytes(status.stateBytes)} of ${megabytes(status.maxStateBytes)} MB.`;
   const more = hasLeader ? `for ${time}, in term ${status.term}.`
     : isExcluded ? `for this node. ${sentence(status.excluded)}`
-      : `for ${time}. Nothing is lost, but the cluster takes no writes and grants no locks.`;
+      : isCutOff ? `for this node, for ${time}. It does not vote, so the cluster may still work: open the console of a voter.`
+        : `for ${time}. Nothing is lost, but the cluster takes no writes and grants no locks.`;
   show(element('details'), `${more} This is the page of ${status.id}.${state}`);
   await showHealth(read);
 });

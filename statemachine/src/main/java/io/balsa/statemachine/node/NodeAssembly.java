@@ -196,7 +196,10 @@ final class NodeAssembly {
 
     private void watchTasks(HostMonitor monitor, OpenParts parts, Tls tls) {
         parts.reportTasksTo(monitor.services());
-        tls.context().ifPresent(context -> monitor.watch("tls", context::failure));
+        tls.context().ifPresent(context -> {
+            monitor.watch("tls", context::failure);
+            monitor.watchIssuers(context::expiringIssuer);
+        });
         description.tracing.ifPresent(tracing -> monitor.watch("tracing", tracing::failure));
         if (description.accessObserver instanceof AuditLog audit) {
             monitor.watch("audit log", audit::failure);

@@ -1,6 +1,7 @@
 package io.balsa.spring.actuator;
 
 import io.balsa.raft.core.Configuration;
+import io.balsa.raft.heap.HaltReason;
 import io.balsa.raft.port.ClusterHealth;
 import io.balsa.raft.port.CopyCheck;
 import io.balsa.raft.port.NodeStatus;
@@ -50,7 +51,7 @@ final class ClusterView {
     /** Why the application's own node has stopped for good; empty while it runs, and for a client. */
     Optional<String> halt() {
         return node.flatMap(own -> failure(own.halted()))
-                .map(cause -> "node " + node.get().id() + " has halted: " + cause.getMessage()
+                .map(cause -> "node " + node.get().id() + " has halted: " + HaltReason.of(cause)
                         + "; mend the cause and start the application again")
                 .or(() -> node.filter(CoordinationNode::mustStartAgain)
                         .map(own -> "node " + own.id()

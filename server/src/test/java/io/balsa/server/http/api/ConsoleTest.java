@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.lock.Partitions;
+import io.balsa.raft.assembly.LocalPorts;
 import io.balsa.server.http.Monitoring;
 import io.balsa.server.support.Browser;
 import io.balsa.server.support.JarProcess;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -340,6 +342,29 @@ class ConsoleTest {
             browser.awaitText("#leaders .note", text -> text.startsWith("There has been no leader for"));
             // Those for locks end then, since each would wait for a leader.
             browser.awaitText("#locks .note", text -> text.startsWith("There is no leader"));
+        }
+        visit();
+    }
+
+    @Test
+    @Tag("full")
+    void aWorkerWithoutALeaderClaimsNothingAboutTheCluster(@TempDir Path data) {
+        String first = "127.0.0.1:" + LocalPorts.free();
+        String second = "127.0.0.1:" + LocalPorts.free();
+        Function<String, CoordinationNode> start = id -> CoordinationNode.builder(id)
+                .member("v1", first)
+                .worker("w1", second)
+                .inMemory()
+                .start();
+        try (Monitoring port = HttpPorts.open(data, HttpApi.API);
+                CoordinationNode worker = start.apply("w1")) {
+            try (CoordinationNode voter = start.apply("v1")) {
+                voter.awaitReady(JarProcess.PATIENCE);
+                worker.awaitReady(JarProcess.PATIENCE);
+            }
+            port.show(worker);
+            browser.visit(pageOf(port));
+            awaitAll("#details", "It does not vote, so the cluster may still work");
         }
         visit();
     }

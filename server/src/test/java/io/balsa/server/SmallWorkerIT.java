@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,19 +67,20 @@ class SmallWorkerIT {
     private JarProcess serve(String id, int heapMebibytes) throws IOException {
         Path file = Files.writeString(
                 directory.resolve(id + ".yaml"),
-                """
+                String.format(
+                        Locale.ROOT,
+                        """
                 cluster: {id: test}
                 node: {id: %s, data_directory: '%s', client_port: %s}
                 nodes:
                   - {id: n1, address: 127.0.0.1, port: %s}
                   - {id: w1, address: 127.0.0.1, port: %s, role: worker}
-                """
-                        .formatted(
-                                id,
-                                directory.resolve(id),
-                                id.equals("n1") ? clientPort : LocalPorts.free(),
-                                voterPort,
-                                workerPort));
+                """,
+                        id,
+                        directory.resolve(id),
+                        id.equals("n1") ? clientPort : LocalPorts.free(),
+                        voterPort,
+                        workerPort));
         return JarProcess.startJava(
                 directory,
                 List.of(

@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.springframework.util.ClassUtils;
@@ -20,30 +20,28 @@ final class CallerClaims {
             ? ReflectionUtils.findMethod(ClassUtils.resolveClassName(REQUESTS, null), "getRequestAttributes")
             : null;
 
-    final boolean isRequest = !(identity() instanceof Thread);
-    final Set<String> tablesRead = ConcurrentHashMap.newKeySet();
+    /** By table. */
+    final Map<String, Task> lastReaders = new ConcurrentHashMap<>();
 
+    private final boolean isRequest = !(identity() instanceof Thread);
+    private final boolean isMainThread = Thread.currentThread().getName().equals("main");
     private final Deque<Claim> claims = new ArrayDeque<>();
     private volatile WeakReference<SessionImplementor> outermost = new WeakReference<>(null);
+    private volatile boolean isOutermostBound;
 
-    /** Of a statement among the writes of its transaction. */
-    enum Position {
-        FIRST,
-        LATER,
-        UNKNOWN
-    }
+    /**
+     * Tokens of the scopes during which a pooled thread takes no other task.
+     *
+     * @param session of the outermost session
+     * @param call of the outermost call under a lock or leadership, or null
+     */
+    record Task(Object session, Object call) {}
 
     /**
      * @param lock null without one
      * @param isConditional whether it tests a column that it sets
      */
-    record Claim(
-            String sql,
-            TransactionOutcome transaction,
-            Held lock,
-            Object task,
-            boolean isConditional,
-            Position position) {}
+    record Claim(String sql, TransactionOutcome transaction, Held lock, Task task, boolean isConditional) {}
 
     static CallerClaims current() {
         return ALL.getOrCreate(identity(), CallerClaims::new);
@@ -54,13 +52,22 @@ final class CallerClaims {
         return request == null ? Thread.currentThread() : request;
     }
 
-    /** A token of the current task. A thread takes no other task while its outermost session is open. */
-    Object task(SessionImplementor current) {
+    Task task(SessionImplementor current) {
         SessionImplementor session = outermost.get();
-        if (session == null || session.isClosed()) {
+        // A session that the application has opened itself may outlive its task.
+        if (session == null || session.isClosed() || (session != current && !isOutermostBound)) {
             outermost = new WeakReference<>(current);
+            isOutermostBound = PersistenceContexts.boundSessions().contains(current);
         }
-        return outermost;
+        return new Task(outermost, CurrentLock.outermostCall());
+    }
+
+    /** Whether one of this caller's claims belongs to that task. The thread alone proves that only for the main thread, which is in no pool. */
+    boolean isOfTask(Claim claim, Task task) {
+        return isRequest
+                || claim.task.session == task.session
+                || (task.call != null && claim.task.call == task.call)
+                || (isMainThread && claim.isConditional && claim.lock == null);
     }
 
     synchronized void add(Claim claim) {

@@ -1,9 +1,11 @@
 package io.balsa.spring;
 
 import io.balsa.spring.CallerClaims.Claim;
-import io.balsa.spring.CallerClaims.Position;
+import io.balsa.spring.CallerClaims.Task;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -11,12 +13,9 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.util.ConcurrentLruCache;
 
-/** Notes the bulk updates that may be {@linkplain OwnUpdates claims}, with the id of their transaction. Other statements cost no query. Thread-safe. */
+/** Notes the bulk updates that may be {@linkplain OwnUpdates claims}. Other statements cost no query. Thread-safe. */
 final class ClaimDetector {
     private static final int MAX_LENGTH = 4096;
-    /** A row has only the lower 32 bits of the id. */
-    private static final String TRANSACTION =
-            "SELECT txid_current_if_assigned() IS NULL, (txid_current() % 4294967296)::text WHERE NOT pg_is_in_recovery()";
 
     private final ConcurrentLruCache<String, List<Target>> targets;
     /** Other databases use PostgreSQL's dialect too. */
@@ -49,32 +48,31 @@ final class ClaimDetector {
         String sql =
                 statement.length() <= MAX_LENGTH ? statement : statement.substring(0, MAX_LENGTH) + SqlText.OLD_VALUE;
         TransactionOutcome transaction = TransactionOutcome.current();
-        transaction.addUpdate(sql);
-        if (targets.get(sql).stream().noneMatch(target -> mayHaveEntity(target, session))) {
-            return;
-        }
-        Position position = Position.UNKNOWN;
-        if (transaction.id == null) {
-            List<Object> row = RowWriters.firstRow(session, TRANSACTION, !isSupported);
-            if (row.isEmpty()) {
-                return;
-            }
-            isSupported = true;
-            transaction.id = (String) row.get(1);
-            if (!transaction.mayHaveWritten) {
-                position = (Boolean) row.get(0) ? Position.FIRST : Position.LATER;
-            }
-        }
         CallerClaims caller = CallerClaims.current();
-        boolean isConditional = targets.get(sql).stream().anyMatch(Target::isConditional);
-        caller.add(new Claim(
-                sql, transaction, CurrentLock.innermostLock(), caller.task(session), isConditional, position));
+        Held lock = CurrentLock.innermostLock();
+        Set<String> noted = new HashSet<>();
+        for (Target target : targets.get(sql)) {
+            Claim claim = new Claim(sql, transaction, lock, caller.task(session), target.isConditional);
+            if (!mayHaveEntity(caller, claim, target, session) || !noted.add(target.table)) {
+                continue;
+            }
+            ClaimedTable table = transaction.claimed.computeIfAbsent(
+                    target.table, name -> ClaimedTable.begin(name, sql, !isSupported, session));
+            if (table != null) {
+                isSupported = true;
+                table.beforeClaim(sql);
+                caller.add(claim);
+            }
+        }
     }
 
-    /** A worker may have got its entity from another thread. */
-    private static boolean mayHaveEntity(Target target, SessionImplementor session) {
-        return CallerClaims.current().tablesRead.contains(target.table)
-                || (!target.type.isVersioned() && (target.isConditional || CurrentLock.innermostLock() != null))
+    /** A method under a lock may have got its entity from another thread. */
+    private static boolean mayHaveEntity(CallerClaims caller, Claim claim, Target target, SessionImplementor session) {
+        Task reader = caller.lastReaders.get(target.table);
+        return (reader != null && caller.isOfTask(claim, reader))
+                || (!target.type.isVersioned()
+                        && (claim.lock() != null
+                                || (target.isConditional && claim.task().call() != null)))
                 || EntityRefresh.managed(session, 0).anyMatch(target.type.getMappedClass()::isInstance);
     }
 }

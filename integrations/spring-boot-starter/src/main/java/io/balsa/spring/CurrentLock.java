@@ -85,6 +85,11 @@ public final class CurrentLock {
         return null;
     }
 
+    /** A token whose identity stands for the calling thread's outermost call under a lock or leadership, or null. */
+    static Object outermostCall() {
+        return HELD.get();
+    }
+
     /** Whether a transaction is bound to the calling thread. */
     static boolean isInTransaction() {
         return HAS_TRANSACTIONS && CallersTransaction.isActive();

@@ -63,7 +63,7 @@ final class DetachedEntities
     }
 
     /** Stands in for the origins of many entities, most of which are never needed. The numbers of each are its row and the hash of its id. */
-    private record Load(EntityPersister persister, CallerClaims reader, Object task) implements Remembered {}
+    private record Load(EntityPersister persister, CallerClaims reader, CallerClaims.Task task) implements Remembered {}
 
     /** What an entity knows of its committed row. It passes between threads with the entity. */
     private static final class Origin implements Remembered {
@@ -102,7 +102,7 @@ final class DetachedEntities
                     && write.isFlushed
                     && EntityRefresh.updatesAllColumns(persister)
                     && persister.getPropertySpaces().length == 1;
-            return OwnUpdates.of(load.reader, load.task, readUnder, isManaged, isWhole ? write.outcome : null);
+            return OwnUpdates.of(load.reader, isManaged ? null : load.task, readUnder, isWhole ? write.outcome : null);
         }
 
         boolean isMerged() {
@@ -210,7 +210,7 @@ final class DetachedEntities
     /** For a managed entity. */
     static OwnUpdates ownUpdates(Object entity) {
         Origin origin = originOf(entity);
-        return origin == null ? OwnUpdates.of(CallerClaims.current(), null, null, true, null) : origin.ownUpdates(true);
+        return origin == null ? OwnUpdates.of(CallerClaims.current(), null, null, null) : origin.ownUpdates(true);
     }
 
     static boolean wasInserted(Object entity) {
@@ -242,10 +242,12 @@ final class DetachedEntities
         EntityPersister persister = row.persister();
         Map<EntityPersister, Load> loads = lastLoads.getOrCreate(CallerClaims.identity(), HashMap::new);
         Load load = loads.get(persister);
-        if (load == null || load.task != load.reader.task(session)) {
+        if (load == null || !load.task.equals(load.reader.task(session))) {
             CallerClaims reader = CallerClaims.current();
             load = new Load(persister, reader, reader.task(session));
-            load.reader.tablesRead.addAll(List.of(persister.getPropertySpaces()));
+            for (String table : persister.getPropertySpaces()) {
+                reader.lastReaders.put(table, load.task);
+            }
             loads.put(persister, load);
         }
         int idHash = persister.getIdentifierType().getHashCode(id, persister.getFactory());
@@ -300,7 +302,6 @@ final class DetachedEntities
             Write write = origin.pending();
             write.row = new RowState(origin.persister, event.getState());
             write.isFlushed = true;
-            write.outcome.addUpdate(TransactionOutcome.hashOfRow(origin.persister, event.getId()));
         }
     }
 

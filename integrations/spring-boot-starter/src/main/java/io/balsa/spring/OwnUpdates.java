@@ -1,7 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.spring.CallerClaims.Claim;
-import io.balsa.spring.CallerClaims.Position;
+import io.balsa.spring.CallerClaims.Task;
 import io.balsa.spring.RowState.Change;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,41 +19,35 @@ import org.springframework.beans.BeanUtils;
 
 /**
  * The claims of an entity's caller. A <i>claim</i> is a bulk update that replaces a state, such as "new" by "running". It is the only committed
- * change that the caller's edit may overwrite, and only if PostgreSQL names its transaction as the row's last writer.
+ * change that the caller's edit may overwrite, and only if {@link ClaimedTable} proves that it was the row's last write.
  *
  * @param writtenIn the transaction that has last flushed the entity's whole row, or null
  */
 record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
-    /** The transaction, and the position of its statement. A later update overwrites {@code cmin}, even if it is rolled back. */
-    private static final String WRITER =
-            "xmin::text, CASE WHEN xmax::text <> '0' THEN 'UNKNOWN' WHEN cmin::text = '0' THEN 'FIRST' ELSE 'LATER' END";
-
     /**
-     * A pooled thread also runs other tasks, so a claim needs a further link to the caller: its session, request or lock. Only a conditional
-     * one without a lock needs none, since that is how a worker takes a job.
+     * The claims of the task that has read the entity, of the one that saves it, and under their locks.
      *
-     * @param task the task that has read the entity, or null
+     * @param readIn null for a managed entity, whose task has not ended
      * @param readUnder the lock under which the entity was read, or null
      */
-    static OwnUpdates of(
-            CallerClaims reader, Object task, Held readUnder, boolean isManaged, TransactionOutcome writtenIn) {
+    static OwnUpdates of(CallerClaims reader, Task readIn, Held readUnder, TransactionOutcome writtenIn) {
         CallerClaims here = CallerClaims.current();
+        Task saving = here.task(
+                PersistenceContexts.boundSessions().stream().findFirst().orElse(null));
         return new OwnUpdates(
                 Stream.of(reader, here)
                         .distinct()
                         .flatMap(caller -> caller.all().stream()
-                                .filter(claim -> isManaged
-                                        || caller.isRequest
-                                        || claim.task() == task
-                                        || (claim.lock() == null
-                                                ? claim.isConditional()
-                                                : isCallers(claim.lock(), readUnder))))
+                                .filter(claim -> readIn == null
+                                        || caller.isOfTask(claim, readIn)
+                                        || caller.isOfTask(claim, saving)
+                                        || (claim.lock() != null && isCallers(claim.lock(), readUnder))))
                         .toList(),
                 writtenIn);
     }
 
     private static boolean isCallers(Held lock, Held readUnder) {
-        return lock.isValid() || (readUnder != null && lock.lease() == readUnder.lease());
+        return CurrentLock.all().contains(lock) || (readUnder != null && lock.lease() == readUnder.lease());
     }
 
     /** Not those of numbers and documents, whose edits are computed from the old value. */
@@ -124,49 +118,20 @@ record OwnUpdates(List<Claim> claims, TransactionOutcome writtenIn) {
         List<String> names =
                 columns.stream().map(SelectableMapping::getSelectionExpression).toList();
         List<Object> writer = claimableColumns(type).containsAll(names)
-                ? RowWriters.valuesOf(session, type, table, id, WRITER)
+                ? RowWriters.valuesOf(session, type, table, id, "xmin::text")
                 : List.of();
         List<Claim> fitting = claims.stream()
-                .filter(claim -> writer.contains(claim.transaction().id)
+                .filter(claim -> claim.transaction().claimed.containsKey(table)
+                        && writer.contains(claim.transaction().claimed.get(table).transactionId)
                         && new SqlText(claim.sql()).updates(table)
                         && names.stream().allMatch(new SqlText(claim.sql())::replaces))
                 .toList();
-        return fitting.stream()
-                                .map(claim -> literalsOf(claim, names))
-                                .distinct()
-                                .anyMatch(literals -> RowWriters.matches(session, type, table, id, literals))
-                        && haveWritten(fitting, Position.valueOf((String) writer.get(1)), type, table, id)
-                ? fitting
-                : List.of();
-    }
-
-    /** A condition for the rows that have the literals that a claim assigns. Its parameters are unknown. */
-    private static String literalsOf(Claim claim, List<String> columns) {
-        StringBuilder condition = new StringBuilder("true");
-        for (String column : columns) {
-            String value = new SqlText(claim.sql()).assignedTo(column);
-            if (value.matches("(?i)'(?!now')\\w*'|\\d+|true|false|null")
-                    && claim.sql().contains(value)) {
-                condition.append(" AND " + column + " IS NOT DISTINCT FROM " + value);
-            }
+        // No other transaction can have written the row since this one has flushed the entity.
+        if (fitting.isEmpty() || fitting.get(0).transaction() == writtenIn) {
+            return fitting;
         }
-        return condition.toString();
-    }
-
-    /** The claims may be of other rows, while another statement of their transaction has written this one. */
-    private boolean haveWritten(List<Claim> fitting, Position row, EntityPersister type, String table, Object id) {
-        TransactionOutcome transaction = fitting.get(0).transaction();
-        List<Position> positions = fitting.stream().map(Claim::position).toList();
-        if (row != Position.UNKNOWN && !positions.contains(row) && !positions.contains(Position.UNKNOWN)) {
-            // The rollback of this save may erase the evidence.
-            transaction.addUpdate(TransactionOutcome.hashOfRow(type, id));
-        }
-        return transaction == writtenIn
-                || (row == Position.FIRST && positions.contains(row))
-                || !transaction.mayHaveUpdated(
-                        type,
-                        id,
-                        sql -> new SqlText(sql).updates(table)
-                                && fitting.stream().noneMatch(each -> each.sql().equals(sql)));
+        ClaimedTable claimed = fitting.get(0).transaction().claimed.get(table);
+        String proof = claimed.wasWrittenBy(fitting.stream().map(Claim::sql).toList(), session);
+        return RowWriters.matches(session, type, table, id, proof) ? fitting : List.of();
     }
 }

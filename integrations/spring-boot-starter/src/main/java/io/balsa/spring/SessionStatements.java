@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -42,10 +44,17 @@ final class SessionStatements {
     private final Map<Statement, Integer> groups = new HashMap<>();
     private final Set<Statement> statements = new HashSet<>();
     private long characters;
+    /** The tables with a twin that this session has used only in the default schema. Null before its first statement. */
+    private volatile Set<String> inDefaultSchema;
 
     private record Statement(String sql, Map<String, Map<String, ?>> filters) {}
 
-    private record Recorder(SessionFactoryImplementor factory, StatementInspector next, ClaimDetector claims)
+    /** @param twins the tables whose twin has stopped a refresh, and whether a statement has since used another schema */
+    private record Recorder(
+            SessionFactoryImplementor factory,
+            StatementInspector next,
+            ClaimDetector claims,
+            Map<String, Boolean> twins)
             implements StatementInspector {
         @Override
         public String inspect(String sql) {
@@ -58,19 +67,16 @@ final class SessionStatements {
         }
 
         private void record(String sql, SessionImplementor session) {
-            boolean isSelect = sql.startsWith("select ");
-            boolean mayClaim =
-                    RowWriters.areKnown(session) && session.isTransactionInProgress() && CallersTransaction.isActive();
-            if (!session.getPersistenceContextInternal().isFlushing()) {
-                if (isSelect || !UPDATE.matcher(sql).find()) {
-                    of(session).add(new Statement(sql, filtersOf(session)));
-                } else if (mayClaim) {
-                    claims.beforeUpdate(sql, session);
-                }
+            of(session).checkSchema(sql, session, twins);
+            if (session.getPersistenceContextInternal().isFlushing()) {
+                return;
             }
-            // Sequences and row locks count as writes for PostgreSQL, but only sometimes.
-            if (mayClaim && (!isSelect || sql.contains("nextval") || sql.contains(" for "))) {
-                TransactionOutcome.current().mayHaveWritten = true;
+            if (sql.startsWith("select ") || !UPDATE.matcher(sql).find()) {
+                of(session).add(new Statement(sql, filtersOf(session)));
+            } else if (RowWriters.areKnown(session)
+                    && session.isTransactionInProgress()
+                    && CallersTransaction.isActive()) {
+                claims.beforeUpdate(sql, session);
             }
         }
     }
@@ -89,8 +95,8 @@ final class SessionStatements {
     static void recordNewSessions(SessionFactoryImplementor factory) {
         if (factory.getSessionFactoryOptions() instanceof SessionFactoryOptionsBuilder options
                 && !(options.getStatementInspector() instanceof Recorder)) {
-            options.applyStatementInspector(
-                    new Recorder(factory, applicationsInspector(factory), new ClaimDetector(factory)));
+            options.applyStatementInspector(new Recorder(
+                    factory, applicationsInspector(factory), new ClaimDetector(factory), new ConcurrentHashMap<>()));
         }
     }
 
@@ -104,6 +110,29 @@ final class SessionStatements {
 
     static SessionStatements of(SessionImplementor session) {
         return ALL.getOrCreate(session, SessionStatements::new);
+    }
+
+    private void checkSchema(String sql, SessionImplementor session, Map<String, Boolean> twins) {
+        if (inDefaultSchema == null) {
+            inDefaultSchema = twins.containsValue(true) ? Set.of() : Set.copyOf(twins.keySet());
+        }
+        if (!inDefaultSchema.isEmpty()
+                && inDefaultSchema.stream().anyMatch(new SqlText(sql)::mentions)
+                && !"public".equals(session.doReturningWork(Connection::getSchema))) {
+            inDefaultSchema = Set.of();
+            twins.replaceAll((table, isUsed) -> true);
+        }
+    }
+
+    boolean usesOnlyDefaultSchema(String table) {
+        return inDefaultSchema != null && inDefaultSchema.contains(table);
+    }
+
+    /** Later sessions ask for the schema of each statement on this table. That takes a query, so it waits until a twin has stopped a refresh. */
+    static void watchSchemaOf(String table, SessionFactoryImplementor factory) {
+        if (factory.getSessionFactoryOptions().getStatementInspector() instanceof Recorder recorder) {
+            recorder.twins.putIfAbsent(table, false);
+        }
     }
 
     private synchronized void add(Statement statement) {

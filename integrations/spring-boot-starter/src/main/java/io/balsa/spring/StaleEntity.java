@@ -49,7 +49,8 @@ final class StaleEntity {
                 type,
                 id,
                 type + " with id " + id + " was read before lock '" + lock + "' was acquired, and " + cause
-                        + "; pass its id, and read and change the entity inside the locked method, in a transaction that begins there",
+                        + "; pass its id, and read and change the entity inside the locked method, in a transaction that begins there"
+                        + "; if the change is your own bulk update, read the entity after that update",
                 null);
     }
 }

@@ -72,14 +72,21 @@ final class TableVisibility {
 
     /** Whether the search path is at its default, and a table of the same name and width in another schema may have rows with this key. */
     boolean mayBeInTwin(String table, List<String> key, EntityPersister owner, Object id) {
-        List<Object> row = !RowWriters.areKnown(session) || table.contains(".") || table.startsWith("(")
+        List<Object> row = !RowWriters.areKnown(session)
+                        || table.contains(".")
+                        || table.startsWith("(")
+                        || SessionStatements.of(session).usesOnlyDefaultSchema(table)
                 ? List.of()
                 : query(TWINS, table);
         List<String> twins =
                 row.isEmpty() ? List.of() : ((String) row.get(0)).lines().toList();
-        return row.contains(true)
+        boolean mayBe = row.contains(true)
                 || twins.size() > MAX_TWINS
                 || twins.stream().anyMatch(twin -> RowWriters.mayExist(session, owner, twin, key, id));
+        if (mayBe) {
+            SessionStatements.watchSchemaOf(table, session.getFactory());
+        }
+        return mayBe;
     }
 
     /** On PostgreSQL, where a table may be outside of the current search path. */

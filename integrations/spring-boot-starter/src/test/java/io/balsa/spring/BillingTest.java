@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
@@ -154,6 +155,11 @@ abstract class BillingTest extends OneNodeTest {
         @Transactional
         public <T> T underKeys(List<Integer> ids, Supplier<T> body) {
             return body.get();
+        }
+
+        @LeaderOnly("billing")
+        public <T> Optional<T> asLeader(Supplier<T> body) {
+            return Optional.of(body.get());
         }
 
         @BalsaLock(value = "other", ttl = "2m", waitAtMost = "1m")

@@ -190,7 +190,11 @@ class JpaDepositsTest extends OneNodeTest {
     }
 
     private void set(String assignment) {
-        teller.unlocked(() -> entities.createQuery("update Wallet set " + assignment + " where id = 1")
+        set(assignment, "id = 1");
+    }
+
+    private void set(String assignment, String condition) {
+        teller.unlocked(() -> entities.createQuery("update Wallet set " + assignment + " where " + condition)
                 .executeUpdate());
     }
 
@@ -298,8 +302,12 @@ class JpaDepositsTest extends OneNodeTest {
     }
 
     private int statementsOf(String assignment) {
+        return statementsOf(assignment, "id = 1");
+    }
+
+    private int statementsOf(String assignment, String condition) {
         statements.set(0);
-        set(assignment);
+        set(assignment, condition);
         return statements.get();
     }
 
@@ -312,12 +320,45 @@ class JpaDepositsTest extends OneNodeTest {
                             find();
                             assertThat(statementsOf("balance = 1")).isOne();
                             assertThat(statementsOf("balance = balance + 1")).isOne();
-                            // The first claim also finds out whether the database supports the query.
-                            set("note = 'b'");
-                            assertThat(statementsOf("note = 'c'")).isEqualTo(2);
+                            assertThat(statementsOf("note = 'b'")).isOne();
+                            assertThat(statementsOf("note = 'c'", "note = 'b'")).isOne();
+                            inRequest(() -> {
+                                find();
+                                assertThat(statementsOf("balance = 1")).isOne();
+                                // The first claim also finds out whether the database supports the query.
+                                set("note = 'b'");
+                                assertThat(statementsOf("note = 'c'")).isEqualTo(4);
+                            });
                         },
                         task -> new Thread(task).start())
                 .join();
+    }
+
+    @Test
+    void aCopyOfTheTableStopsTheRefreshOnlyOnceUnlessItIsUsed() {
+        start("PostgreSQL", false);
+        other.execute("CREATE SCHEMA backup; CREATE TABLE backup.wallet AS TABLE wallet");
+        try {
+            Runnable deposit = () -> {
+                Wallet wallet = find();
+                other.execute("UPDATE wallet SET balance = balance + 100");
+                teller.locked(() -> wallet.balance++);
+            };
+            assertThatThrownBy(() -> inRequest(deposit)).hasMessageContaining("newer 'balance'");
+            inRequest(deposit);
+            inRequest(deposit);
+            assertThat(find().balance).isEqualTo(302);
+            inRequest(() -> {
+                teller.unlocked(() -> {
+                    entities.createNativeQuery("SET LOCAL search_path = backup").executeUpdate();
+                    find();
+                });
+                teller.locked(() -> assertThat(find().balance).isZero());
+            });
+            assertThat(statementsOf("balance = 1")).isOne();
+        } finally {
+            other.execute("DROP SCHEMA backup CASCADE");
+        }
     }
 
     @Test
@@ -327,7 +368,7 @@ class JpaDepositsTest extends OneNodeTest {
         String note = "x".repeat(30_000_000);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        teller.unlocked(() -> entities.createQuery("update Wallet set note = ?1")
+        teller.unlocked(() -> entities.createQuery("update Wallet set note = ?1 where id = " + find().id)
                 .setParameter(1, note)
                 .executeUpdate());
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(3L * note.length());

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.criteria.CriteriaQuery;
@@ -11,7 +12,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -29,6 +33,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The forms of queries and updates after which a difference does, or does not, prove another writer. */
 @Tag("slow")
@@ -54,12 +59,13 @@ class JpaEvidenceTest extends BillingTest {
         return entities.find(Customer.class, 1L);
     }
 
-    /** Its session stays open, so the test's unconditional updates may be its claims. */
+    /** Its session stays open, as if it were suspended, so the test's updates may be its claims. */
     private Customer findInOpenSession() {
         closeSession();
-        openSession = entities.getEntityManagerFactory().createEntityManager();
+        openSession = BankTest.openInView(entities.getEntityManagerFactory());
         Customer customer = openSession.find(Customer.class, 1L);
         openSession.clear();
+        TransactionSynchronizationManager.unbindResource(entities.getEntityManagerFactory());
         return customer;
     }
 
@@ -78,6 +84,10 @@ class JpaEvidenceTest extends BillingTest {
     private static <T> T onNewThread(Supplier<T> work) {
         return CompletableFuture.supplyAsync(work, task -> new Thread(task).start())
                 .join();
+    }
+
+    private static Object asLeader(Supplier<Object> work) {
+        return await().pollInSameThread().until(() -> locked.asLeader(work), Optional::isPresent);
     }
 
     private static int bulkWith(String update, Object parameter) {
@@ -439,6 +449,119 @@ class JpaEvidenceTest extends BillingTest {
         assertFinishes(own);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CLAIM; TOUCH",
+                "TOUCH; CLAIM",
+                "CLAIM; TOUCH; CLAIM",
+                "update Invoice set paid = true; CLAIM; TOUCH",
+                "jdbc SELECT FROM customer FOR UPDATE; CLAIM; TOUCH",
+                "jdbc DELETE FROM tag; TOUCH; CLAIM"
+            })
+    void aRowThatAClaimHasMissedIsNotOverwritten(String statements) {
+        for (String condition : List.of("id = 2", "status = 'new'")) {
+            resetRows();
+            Customer customer = findInOpenSession();
+            other.execute("UPDATE customer SET status = '1'; INSERT INTO customer VALUES (2, 0, 'new')");
+            inOneTransaction(statements
+                    .replace("CLAIM", "update Customer set status = str(?1) where " + condition)
+                    .replace("TOUCH", "jdbc UPDATE customer SET deleted = false WHERE id = 1"));
+            // This resets the row's cmin.
+            other.execute("BEGIN; UPDATE customer SET balance = 1; ROLLBACK");
+            customer.status = "done";
+            assertRejected(customer);
+        }
+    }
+
+    @Test
+    void aRowThatAClaimsTriggerHasTouchedIsNotOverwritten() {
+        Customer customer = findInOpenSession();
+        other.execute(
+                """
+                UPDATE customer SET status = 'claimed'; INSERT INTO customer VALUES (2, 0, 'new');
+                CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE customer SET deleted = false WHERE id = 1; RETURN NULL; END';
+                CREATE TRIGGER touch AFTER UPDATE OF status ON customer EXECUTE FUNCTION touch()""");
+        assertThat(claim()).isOne();
+        customer.status = "done";
+        assertRejected(customer);
+    }
+
+    @Test
+    void aRowThatAClaimsCommitHasFlushedIsNotOverwritten() {
+        Customer customer = findInOpenSession();
+        other.execute("UPDATE customer SET status = 'claimed', balance = 1");
+        unlocked.call(null, () -> claim() + find().balance--);
+        customer.status = "done";
+        assertRejected(customer);
+    }
+
+    @Test
+    void aClaimOutlastsATriggerOnItsRowAndALosingCompetitor() {
+        other.execute(
+                """
+                CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+                CREATE TRIGGER keep BEFORE UPDATE ON customer FOR EACH ROW EXECUTE FUNCTION keep()""");
+        Customer customer = findInOpenSession();
+        CompletableFuture<Integer> loser = unlocked.call(null, () -> {
+            claim();
+            var waiting = CompletableFuture.supplyAsync(JpaEvidenceTest::claim, task -> new Thread(task).start());
+            await().until(() -> other.queryForObject("SELECT bool_or(NOT granted) FROM pg_locks", Boolean.class));
+            return waiting;
+        });
+        assertThat(loser.join()).isZero();
+        assertThat(other.queryForObject("SELECT xmax::text NOT IN ('0', xmin::text) FROM customer", Boolean.class))
+                .as("the loser has locked the row")
+                .isTrue();
+        assertFinishes(customer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no lock", "unclosed session", "lock that is still held"})
+    void anotherTasksClaimOnAPooledThreadIsNotOverwritten(String with) throws Exception {
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+        try (EntityManager unclosed = entities.getEntityManagerFactory().createEntityManager()) {
+            if (with.equals("unclosed session")) {
+                pool.submit(() -> unclosed.find(Product.class, 1L)).get();
+            }
+            Customer customer = pool.submit(JpaEvidenceTest::find).get();
+            customer.status = "done";
+            Supplier<Throwable> save = () -> catchThrowable(() -> save(customer));
+            Supplier<Throwable> otherTask = () -> {
+                inRequest(() -> List.of(find(), claim()));
+                return onNewThread(save);
+            };
+            assertThat(pool.submit(() -> with.startsWith("lock") ? locked.underOtherKey(otherTask) : otherTask.get())
+                            .get())
+                    .hasMessageContaining("newer 'status'");
+            assertThat(pool.submit(save::get).get()).hasMessageContaining("read the entity after that update");
+        } finally {
+            pool.shutdown();
+        }
+        assertThat(find().status).isEqualTo("claimed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"main", "session", "transaction", "lock", "leadership"})
+    void aTaskMayReadClaimAndSave(String scope) {
+        Supplier<Object> program = () -> {
+            Customer customer = find();
+            assertThat(claim()).isOne();
+            assertFinishes(customer);
+            return customer;
+        };
+        CompletableFuture.supplyAsync(
+                        () -> switch (scope) {
+                            case "session" -> inRequest(program);
+                            case "transaction" -> unlocked.call(null, program);
+                            case "lock" -> locked.underOtherKey(program);
+                            case "leadership" -> asLeader(program);
+                            default -> program.get();
+                        },
+                        task -> new Thread(task, scope).start())
+                .join();
+    }
+
     @Test
     void anUpdateUnderAnotherLockBesideAClaimHidesNoOtherWriter() {
         Customer customer = findInOpenSession();
@@ -460,7 +583,8 @@ class JpaEvidenceTest extends BillingTest {
                 "delete Invoice where id = 7; update Customer set status = 'claimed'",
                 "jdbc SELECT FROM customer FOR UPDATE; update Customer set status = 'claimed'",
                 "jdbc UPDATE invoice SET paid = true; update Customer set status = 'claimed'; jdbc DELETE FROM invoice",
-                "jdbc INSERT INTO customer VALUES (2); update Customer set status = 'claimed' where id = ?1 and status = 'new'",
+                "update Customer set status = 'claimed' where id = ?1 and status = 'new'; jdbc INSERT INTO customer VALUES (2)",
+                "update Customer set status = 'claimed'; jdbc INSERT INTO customer VALUES (2); jdbc UPDATE customer SET balance = 1 WHERE id = 2",
                 "update Customer set status = 'claimed' where id = ?1; update Customer set status = 'running'"
             })
     void aCommittedClaimChangesNoResult(String statements) {
@@ -507,6 +631,9 @@ class JpaEvidenceTest extends BillingTest {
 
     @Test
     void aFailedBulkUpdateKeepsItsError() {
+        findInOpenSession();
+        assertThatThrownBy(() -> bulk("UPDATE customer SET status = 1 / balance"))
+                .hasMessageContaining("division by zero");
         assertThatThrownBy(() -> inOneTransaction("UPDATE customer SET balance = 1 / balance RETURNING id"))
                 .hasMessageContaining("division by zero");
     }
@@ -676,10 +803,10 @@ class JpaEvidenceTest extends BillingTest {
     void aWorkerMayClaimWhatAnotherThreadHasRead() {
         Customer customer = find();
         customer.status = "done";
-        onNewThread(() -> {
+        onNewThread(() -> asLeader(() -> {
             bulk("update Customer set status = 'claimed' where status = 'new'");
             return save(customer);
-        });
+        }));
         assertThat(find().status).isEqualTo("done");
     }
 

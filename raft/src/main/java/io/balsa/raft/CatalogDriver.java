@@ -53,6 +53,9 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
     private static final long CLOSE_SECONDS = 30;
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A tick queues behind all received messages. After this delay, calls are polled between them. */
+    private static final long MAX_POLL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** About 1 MiB per second. */
     private static final long PURGED_BYTES_PER_TICK = 100 << 10;
 
@@ -79,6 +82,9 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
 
     /** At most one thread per group, since starting and stopping run the application's code. */
     private final ExecutorService workers;
+
+    /** Used by the catalog's thread. */
+    private long polledNanos = System.nanoTime();
 
     CatalogDriver(
             GroupDescription<?> description,
@@ -149,8 +155,7 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
     private void tick() {
         try {
             catalog.tick();
-            calls.tick();
-            hostCalls.tick();
+            pollCalls();
             files.ifPresent(there -> there.logs().purgeSome(PURGED_BYTES_PER_TICK));
             if (catalog.isRejected() && isWarningDue("")) {
                 LOG.warn("{}", HostsView.whyRejected(self));
@@ -159,6 +164,17 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
             // An exception would cancel all later ticks.
             failed("*", failure);
         }
+    }
+
+    private void pollCalls() {
+        calls.tick();
+        hostCalls.tick();
+        polledNanos = nanoTime();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
     }
 
     @Override
@@ -172,6 +188,9 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
                     LOG.debug("ignored a message of node {} about its groups", from, unknown);
                 } catch (StorageException unsaved) {
                     failed("*", unsaved);
+                }
+                if (nanoTime() - polledNanos > MAX_POLL_DELAY_NANOS) {
+                    pollCalls();
                 }
             });
         }
@@ -251,7 +270,7 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
     public void send(NodeId to, byte[] message) {
         if (message.length > MemberMessages.MAX_BYTES) {
             // An exception would keep the catalog from its other groups.
-            failed("*", new IllegalStateException("a group remembers too many former replicas; recreate it"));
+            failed("*", new IllegalStateException("a group remembers too many former replicas, or the cluster too many former hosts; recreate it"));
         } else {
             transports.memberMessages().send(TOPIC, to, message);
         }

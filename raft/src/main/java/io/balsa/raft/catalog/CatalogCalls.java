@@ -39,14 +39,14 @@ public final class CatalogCalls {
     }
 
     private final GroupCatalog catalog;
-    private final long timeoutTicks;
+    private final Duration requestTimeout;
     private final List<Call> calls = new ArrayList<>();
     private final Map<String, RestoreCall> restoring = new HashMap<>();
     private boolean isClosed;
 
     public CatalogCalls(GroupCatalog catalog, Duration timeout) {
         this.catalog = catalog;
-        this.timeoutTicks = timeout.toMillis() / GroupCatalog.TICK_MILLIS + 1;
+        this.requestTimeout = timeout;
     }
 
     private abstract class Call {
@@ -54,7 +54,7 @@ public final class CatalogCalls {
         final String what;
         final CompletableFuture<Void> result = new CompletableFuture<>();
         final Set<NodeId> needed = new TreeSet<>();
-        long ticksLeft = timeoutTicks;
+        final CallTimeout timeout = new CallTimeout(catalog.host, requestTimeout);
         long roundTrip;
 
         /** The incarnation in which the intent is recorded; null until then. */
@@ -237,7 +237,7 @@ public final class CatalogCalls {
                 checkTakesReplicas(catalog.self);
                 Name name = catalog.name(group);
                 return Optional.of(known)
-                        .filter(any -> members.poll(name) || MembersCheck.isOverdue(ticksLeft, timeoutTicks))
+                        .filter(any -> members.poll(name) || MembersCheck.isOverdue(timeout))
                         .filter(any -> canStop(name) && known.equals(name.saved.incarnation()) && !name.isOnTrial);
             }
 
@@ -365,7 +365,7 @@ public final class CatalogCalls {
                 // Hosts may have gone down meanwhile.
                 name.heard.clear();
                 catalog.ask(name);
-                ticksLeft = timeoutTicks;
+                timeout.restart();
             });
         }
 
@@ -435,7 +435,7 @@ public final class CatalogCalls {
                 onTimeout.accept(gaveUp(name, "yet"));
                 restartReplica(name);
             }
-            ticksLeft = timeoutTicks;
+            timeout.restart();
         }
     }
 
@@ -563,7 +563,7 @@ public final class CatalogCalls {
                 Long index = name.learners.get(move.joining());
                 if (index != null && name.reports != reports) {
                     // Any report counts as progress, since the index does not advance while a snapshot is sent.
-                    ticksLeft = timeoutTicks;
+                    timeout.restart();
                     if (index > copied) {
                         copied = index;
                         progress.copied(index, name.lastIndex);
@@ -605,14 +605,16 @@ public final class CatalogCalls {
         synchronized (catalog) {
             for (Call call : List.copyOf(calls)) {
                 Name name = catalog.name(call.group);
+                call.timeout.catchUp(calls.size() - 1);
                 try {
                     call.poll(name);
-                    if (!call.result.isDone() && --call.ticksLeft <= 0) {
+                    if (!call.result.isDone() && call.timeout.tick()) {
                         call.timeOut(name);
                     }
                 } catch (RequestException failure) {
                     call.result.completeExceptionally(failure);
                 }
+                name.hasCall = !call.result.isDone();
                 if (call.result.isDone()) {
                     calls.remove(call);
                     catalog.forgetIfUnused(name);

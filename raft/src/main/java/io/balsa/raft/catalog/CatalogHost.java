@@ -19,6 +19,11 @@ public interface CatalogHost {
      */
     record Running(RaftNode node, Configuration applied) {}
 
+    /** A monotonic clock, by which timeouts make up for late ticks. A host whose ticks are never late needs none. */
+    default long nanoTime() {
+        return 0;
+    }
+
     /** The other hosts that are connected and have a catalog. */
     Set<NodeId> peers();
 

@@ -52,6 +52,8 @@ public final class GroupCatalog {
     /** False while all names are {@linkplain Name#settled settled}, so that a tick visits none. */
     private volatile boolean needsScan = true;
 
+    private final Map<NodeId, TombstoneWindow> windows = new TreeMap<>();
+
     private long ticks;
     private Set<NodeId> lastPeers = Set.of();
 
@@ -111,7 +113,7 @@ public final class GroupCatalog {
     /** The groups that have or are getting a member on a host. */
     List<Name> namesOn(NodeId member) {
         return names().stream()
-                .filter(name -> name.known.hosts().contains(member))
+                .filter(name -> name.known.phase() != Phase.DELETED && name.known.hosts().contains(member))
                 .toList();
     }
 
@@ -327,6 +329,7 @@ public final class GroupCatalog {
         if (message.wantsResponse()) {
             send(from, name, false);
         }
+        windowTo(from).received(name);
     }
 
     /** A host may start a name from its list before it hears that the name is taken. That replica never gets the consent to bootstrap. */
@@ -381,10 +384,12 @@ public final class GroupCatalog {
         lastPeers = retries ? Set.copyOf(peers) : lastPeers;
         if (!hasSamePeers) {
             hosts.peersChanged(peers);
+            windows.keySet().retainAll(peers);
         }
         if (retries) {
             hosts.round(peers);
             roundTrips.retry(peers);
+            windows.values().forEach(TombstoneWindow::retry);
         }
         if (hasSamePeers && !needsScan) {
             return;
@@ -413,12 +418,29 @@ public final class GroupCatalog {
             boolean isAgreed = retries;
             for (NodeId peer : peers) {
                 if (!name.isAgreedBy(peer)) {
-                    send(peer, name, true);
+                    resend(peer, name);
                     isAgreed = false;
                 }
             }
             name.settled = isAgreed && hasNoStepDue(name) ? name.known : null;
         }
+    }
+
+    private void resend(NodeId peer, Name name) {
+        if (name.isIdleTombstone()) {
+            windowTo(peer).send(name);
+        } else {
+            send(peer, name, true);
+        }
+    }
+
+    private TombstoneWindow windowTo(NodeId peer) {
+        return windows.computeIfAbsent(peer, any -> new TombstoneWindow(this, peer));
+    }
+
+    /** Whether a peer is working through a backlog of this host's tombstones. */
+    boolean areTombstonesAdvancing() {
+        return windows.values().stream().anyMatch(TombstoneWindow::isAdvancing);
     }
 
     private boolean hasOtherMembers(Name name) {

@@ -115,7 +115,7 @@ final class HostAgreement {
     }
 
     void received(NodeId from, byte[] message) {
-        List<String> lines = new String(message, UTF_8).lines().toList();
+        List<String> lines = ReportBytes.decode(message).lines().toList();
         if (lines.size() < 3 || !lines.get(0).equals(HEADER)) {
             throw new IllegalArgumentException("it is malformed, or of a later version");
         }
@@ -161,12 +161,20 @@ final class HostAgreement {
         if (++quietRounds > GRACE_ROUNDS) {
             quietRounds = 0;
             dropUnlisted(peers);
-            roster.hosts().keySet().stream()
-                    .filter(name -> !roster.host(name).isMember()
-                            && catalog.namesOn(name).isEmpty())
-                    .forEach(host::forget);
+            forgetFormerHosts();
         }
         report(peers);
+    }
+
+    private void forgetFormerHosts() {
+        Set<NodeId> former = new TreeSet<>(roster.hosts().keySet());
+        former.removeAll(roster.members());
+        if (!former.isEmpty()) {
+            catalog.names().stream()
+                    .filter(name -> name.known.phase() != Incarnation.Phase.DELETED)
+                    .forEach(name -> former.removeAll(name.known.hosts()));
+            former.forEach(host::forget);
+        }
     }
 
     /** Whether the members are not the only view yet, and all hosts respond that the next step needs. */
@@ -246,9 +254,8 @@ final class HostAgreement {
 
     private void report(Set<NodeId> peers) {
         if (!isRejected()) {
-            byte[] message = (HEADER + "\n" + Roster.encodeIds(synced) + "\n" + Roster.encodeIds(wanted(peers)) + "\n"
-                            + String.join("\n", roster.encode()))
-                    .getBytes(UTF_8);
+            byte[] message = ReportBytes.encode(HEADER + "\n" + Roster.encodeIds(synced) + "\n" + Roster.encodeIds(wanted(peers)) + "\n"
+                            + String.join("\n", roster.encode()));
             peers.forEach(peer -> host.send(peer, message));
         }
     }

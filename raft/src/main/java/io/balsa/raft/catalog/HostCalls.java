@@ -53,14 +53,14 @@ public final class HostCalls {
     }
 
     private final GroupCatalog catalog;
-    private final long timeoutTicks;
+    private final Duration requestTimeout;
     private final List<Call> calls = new ArrayList<>();
     private volatile Inspector inspector = address -> CompletableFuture.completedFuture(Set.of());
     private boolean isClosed;
 
     public HostCalls(GroupCatalog catalog, Duration timeout) {
         this.catalog = catalog;
-        this.timeoutTicks = timeout.toMillis() / GroupCatalog.TICK_MILLIS + 1;
+        this.requestTimeout = timeout;
     }
 
     /** Without this, a replica counts as rebuilt if its host has it. */
@@ -72,7 +72,7 @@ public final class HostCalls {
         final NodeId host;
         final String what;
         final CompletableFuture<Void> result = new CompletableFuture<>();
-        long ticksLeft = timeoutTicks;
+        final CallTimeout timeout = new CallTimeout(catalog.host, requestTimeout);
         long roundTrip;
         boolean hasBegun;
 
@@ -163,7 +163,7 @@ public final class HostCalls {
                     .mapToLong(name -> name.reports)
                     .sum();
             if (groups.size() != left || reportsNow != reports) {
-                ticksLeft = timeoutTicks;
+                timeout.restart();
                 reports = reportsNow;
             }
             if (groups.size() != left) {
@@ -277,7 +277,7 @@ public final class HostCalls {
                     || !isKnown()
                     || !successor.map(this::isUp).orElse(true)
                     || !isSynced()
-                    || !(knowsMembers() || MembersCheck.isOverdue(ticksLeft, timeoutTicks))
+                    || !(knowsMembers() || MembersCheck.isOverdue(timeout))
                     || (removes && !leavesQuorum())) {
                 return false;
             }
@@ -305,7 +305,7 @@ public final class HostCalls {
         /** Any group may have just added or removed a member there. */
         private boolean knowsMembers() {
             List<Name> lagging = catalog.names().stream()
-                    .filter(name -> !checkOf(name).poll(name))
+                    .filter(name -> name.known.isLive() && !checkOf(name).poll(name))
                     .limit(MAX_CHECKS)
                     .toList();
             return require(lagging.isEmpty(), "in " + describe(lagging) + ", " + MembersCheck.LAGS);
@@ -411,7 +411,7 @@ public final class HostCalls {
                 Set<NodeId> senders = catalog.roundTrips.caughtUp(catalog.hosts.senders(), roundTrip);
                 // Earlier versions never report that, and neither do hosts with another group under one of the names.
                 boolean hadTime =
-                        ticksLeft <= 1 && HostsView.of(catalog).whyIncomplete().isEmpty();
+                        timeout.isLastTick() && HostsView.of(catalog).whyIncomplete().isEmpty();
                 return require(hadTime || catalog.isQuorum(senders), catalog.whyNoQuorum(senders));
             }
 
@@ -425,9 +425,11 @@ public final class HostCalls {
     /** Needs no quorum: the operator vouches that the data directory never runs again. */
     public CompletableFuture<Void> abandon(NodeId name) {
         return start(new Call("abandon", name, (moved, total) -> {}) {
+            private int polls;
+
             @Override
             boolean begin() {
-                boolean hasWaited = ticksLeft <= Math.max(1, timeoutTicks - CONNECT_TICKS);
+                boolean hasWaited = ++polls > CONNECT_TICKS || timeout.isLastTick();
                 if (!hasWaited || !havePeersResponded() || !isKnown()) {
                     return false;
                 } else if (catalog.hosts.agreeing().contains(host)) {
@@ -463,14 +465,18 @@ public final class HostCalls {
     public void tick() {
         synchronized (catalog) {
             for (Call call : List.copyOf(calls)) {
+                if (call.obstacle.equals(NOT_SYNCED) && catalog.areTombstonesAdvancing()) {
+                    call.timeout.restart();
+                }
+                call.timeout.catchUp(calls.size() - 1);
                 try {
                     if (!call.hasBegun && call.begin()) {
                         call.hasBegun = true;
-                        call.ticksLeft = timeoutTicks;
+                        call.timeout.restart();
                     }
                     if (call.hasBegun && call.hasSucceeded()) {
                         call.result.complete(null);
-                    } else if (--call.ticksLeft <= 0) {
+                    } else if (call.timeout.tick()) {
                         throw call.failure(call.obstacle);
                     }
                 } catch (RequestException failure) {

@@ -48,8 +48,8 @@ final class MembersCheck {
         this.concernsHost = concernsHost;
     }
 
-    static boolean isOverdue(long ticksLeft, long timeoutTicks) {
-        return timeoutTicks - ticksLeft >= Math.min(MAX_WAIT_TICKS, timeoutTicks / 2);
+    static boolean isOverdue(CallTimeout timeout) {
+        return timeout.hasWaited(MAX_WAIT_TICKS);
     }
 
     /** Whether the catalog has each change on those hosts that was acknowledged before the first poll. Call it once per tick. */

@@ -27,6 +27,9 @@ final class Name {
 
     boolean isStopping;
 
+    /** Whether a call of this host waits for the name. */
+    boolean hasCall;
+
     /** Whether {@link #work} is the trial of restored data, during which the replica does not run. */
     volatile boolean isOnTrial;
 
@@ -85,6 +88,11 @@ final class Name {
                 && !other.mayBeUnborn()
                 && !known.mayBeUnborn()
                 && (!other.isSameGroup(known) || !entry.lastMembers().isEmpty());
+    }
+
+    /** Whether its group was deleted, and no call waits for the peers to agree on that. */
+    boolean isIdleTombstone() {
+        return !hasCall && known.phase() == Incarnation.Phase.DELETED && !known.equals(Incarnation.NONE);
     }
 
     boolean isAgreedBy(NodeId peer) {

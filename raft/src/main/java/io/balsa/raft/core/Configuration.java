@@ -36,7 +36,7 @@ public record Configuration(
         voters = sorted(voters);
         outgoingVoters = sorted(outgoingVoters);
         learners = sorted(learners);
-        removed = sorted(removed);
+        removed = SortedIds.of(removed);
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
         for (NodeId learner : learners) {
             Invariant.check(!voters.contains(learner) && !outgoingVoters.contains(learner), "a learner does not vote");

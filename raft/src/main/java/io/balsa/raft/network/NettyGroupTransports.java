@@ -159,6 +159,7 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
 
     /** Stays connected to one more host. Its other known addresses are tried first. */
     public void addHost(NodeId host, String address) {
+        knownPeers.exempt(Set.of(host));
         connections.learnAddress(host, null, address);
         connections.connectTo(host);
     }
@@ -221,12 +222,18 @@ public class NettyGroupTransports implements GroupTransports, PeerDirectory, Fal
 
     /** The configuration of a group has changed. */
     void membersChanged(Configuration before, Configuration now) {
+        knownPeers.exempt(now.members());
+        knownPeers.exempt(now.removed());
         now.members().forEach(member -> {
             connections.learnAddress(
                     member, before.addresses().get(member), now.addresses().get(member));
             connections.connectTo(member);
         });
         refuseRemoved();
+        if (groups.find(ONLY_GROUP).isPresent()) {
+            // With many groups, a removed server may still be a member of another.
+            knownPeers.forgetMarks(now.removed());
+        }
         boolean hasLost = !before.members().stream().allMatch(now::isMember)
                 || !before.removed().containsAll(now.removed());
         formerMembers.addAll(before.members());

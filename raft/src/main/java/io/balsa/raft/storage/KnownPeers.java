@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +31,8 @@ public final class KnownPeers {
     /** Stands for the store id of a server that the operator gave up. */
     private static final String GIVEN_UP = "given-up";
 
-    /** More than any group has members. Limits the disk space that a faulty server with ever new names can use. */
-    private static final int MAX_PEERS = 1024;
+    /** Limits the disk space that a faulty server with ever new names can use per start of this one. */
+    private static final int MAX_STRANGERS = 1024;
 
     /**
      * One data directory.
@@ -47,6 +49,9 @@ public final class KnownPeers {
     private final Syncer syncer;
     private final KnownFormats formats;
     private final Map<NodeId, Known> directories = new TreeMap<>();
+    /** The servers that {@link #MAX_STRANGERS} does not count: current and former members, and those in the file at the start. */
+    private final Set<NodeId> exempt = new HashSet<>();
+
     private String whyNotSaved = "";
     private volatile Consumer<NodeId> onExchange = peer -> {};
     /**
@@ -86,6 +91,7 @@ public final class KnownPeers {
         known.read(file, HEADER, (peer, words) -> known.directories.put(peer, new Known(words[1], List.of())), 2);
         known.read(lineagesOf(file), LINEAGES_HEADER, known::readLineage, 3);
         known.saved = new TreeMap<>(known.directories);
+        known.exempt(known.saved.keySet());
         return known;
     }
 
@@ -154,7 +160,7 @@ public final class KnownPeers {
         DIVIDED_DIRECTORY,
         /** The operator gave up this server when the group was founded. */
         GIVEN_UP,
-        /** The peer is new, and too many are known already. */
+        /** The peer is new, and too many have connected that never became members. */
         TOO_MANY,
         /** The directory could not be saved. {@link #whyNotSaved} has the reason. */
         NOT_SAVED
@@ -217,7 +223,7 @@ public final class KnownPeers {
     private Verdict judge(NodeId peer, Introduction introduction, boolean founding, boolean votes) {
         Known known = directories.get(peer);
         if (known == null) {
-            if (directories.size() >= MAX_PEERS) {
+            if (!exempt.contains(peer) && isFull()) {
                 return Verdict.TOO_MANY;
             }
             // The peer had data when it became a voter. A process that comes under its name without data has lost them.
@@ -233,6 +239,24 @@ public final class KnownPeers {
             return Verdict.KNOWN;
         }
         return isDivided(known.lineages(), introduction.lineage()) ? Verdict.DIVIDED_DIRECTORY : Verdict.OLD_DIRECTORY;
+    }
+
+    private boolean isFull() {
+        return directories.size() >= MAX_STRANGERS
+                && directories.keySet().stream().filter(id -> !exempt.contains(id)).count() >= MAX_STRANGERS;
+    }
+
+    /** Exempts current or former members from the limit behind {@link Verdict#TOO_MANY}. */
+    public synchronized void exempt(Collection<NodeId> members) {
+        exempt.addAll(members);
+    }
+
+    /**
+     * Drops the marks of servers that are rejected with any state of their directories, so that saves and keep-alives skip them. Never waits for
+     * the disk; see {@link #save}.
+     */
+    public synchronized void forgetMarks(Collection<NodeId> removed) {
+        removed.forEach(peer -> directories.computeIfPresent(peer, (id, known) -> new Known(known.storeId(), List.of())));
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.port.MemberMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +33,7 @@ final class CatalogCluster {
     final Map<String, Set<Configuration>> created = new TreeMap<>();
 
     int lossPercent;
+    long nanos;
 
     private final SplittableRandom random;
     private final List<Runnable> inFlight = new ArrayList<>();
@@ -63,6 +65,10 @@ final class CatalogCluster {
             }
             hosts.values().forEach(Host::tick);
         }
+    }
+
+    int messagesInFlight() {
+        return inFlight.size();
     }
 
     void complete(CompletableFuture<?> call) {
@@ -136,6 +142,11 @@ final class CatalogCluster {
         }
 
         @Override
+        public long nanoTime() {
+            return nanos;
+        }
+
+        @Override
         public Set<NodeId> reachable() {
             return peers();
         }
@@ -176,6 +187,7 @@ final class CatalogCluster {
 
         @Override
         public void send(NodeId to, byte[] message) {
+            assertThat(message.length).isLessThanOrEqualTo(MemberMessages.MAX_BYTES);
             Host peer = hosts.get(to);
             inFlight.add(() -> {
                 if (equals(hosts.get(id)) && peer.equals(hosts.get(to)) && peers().contains(to)) {

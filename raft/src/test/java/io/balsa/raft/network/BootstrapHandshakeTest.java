@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,13 +33,14 @@ class BootstrapHandshakeTest {
             Map.of());
 
     private Runnable afterGroupEnd = () -> {};
+    private final KnownPeers known = KnownPeers.inMemory();
     private final NettyGroupTransports server =
             new NettyGroupTransports(
                     NodeIdentity.ofThisRun("test", SELF, NodeIdentity.randomId(), ""),
                     new HostAndPort("127.0.0.1", 0),
                     Map.of(),
                     TransportLimits.DEFAULT,
-                    KnownPeers.inMemory()) {
+                    known) {
                 @Override
                 void end(NettyGroupTransport ended) {
                     super.end(ended);
@@ -90,6 +92,24 @@ class BootstrapHandshakeTest {
         assertThat(reply.getVerdict()).isEqualTo(verdict);
         assertThat(reply.getAdded()).isEqualTo(isAdded);
         assertThat(reply.getReason()).contains(reason);
+    }
+
+    @Test
+    void onlyStrangersCountTowardsTheLimitOfPeers() {
+        group.updateMembers(MEMBERS);
+        group.reached(Stage.MEMBER);
+        group.start(new RecordingReceiver());
+        Hello.Builder first = hello("x0");
+        assertThat(greet(first).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
+        List<NodeId> others = IntStream.range(0, 1024).mapToObj(i -> NodeId.of("x" + i)).toList();
+        others.stream().skip(1).forEach(other -> known.replace(other, "00"));
+        assertThat(greet(hello("new")).getReason()).contains("too many servers that are not members");
+        assertThat(greet(hello("learner")).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
+
+        group.updateMembers(new Configuration(List.of(SELF), List.of(), List.of(), others, Map.of()));
+
+        assertThat(greet(hello("new")).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
+        assertThat(greet(first).getVerdict()).isEqualTo(HelloReply.Verdict.REMOVED);
     }
 
     @Test

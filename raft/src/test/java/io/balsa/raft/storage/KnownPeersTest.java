@@ -237,6 +237,30 @@ class KnownPeersTest {
     }
 
     @Test
+    void serversFromBeforeTheStartDoNotCountAndStayKnown() {
+        KnownPeers before = KnownPeers.open(file());
+        for (int i = 0; i < 1024; i++) {
+            before.replace(NodeId.of("x" + i), "00");
+        }
+        before.save();
+
+        KnownPeers known = KnownPeers.open(file());
+        assertThat(meet(known, B, STORE)).isEqualTo(Verdict.KNOWN);
+        assertThat(meet(known, NodeId.of("x7"), STORE)).isEqualTo(Verdict.OTHER_DIRECTORY);
+    }
+
+    @Test
+    void aRemovedServerLosesItsMarksButNotItsDirectory() {
+        KnownPeers known = KnownPeers.open(file());
+        meet(known, FIRST);
+        known.forgetMarks(List.of(B));
+        known.save();
+
+        assertThat(lineages()).content().doesNotContain(FIRST.encode());
+        assertThat(meet(KnownPeers.open(file()), B, OTHER_STORE)).isEqualTo(Verdict.OTHER_DIRECTORY);
+    }
+
+    @Test
     void everyFlippedBitIsRefused() throws IOException {
         meet(KnownPeers.open(file()), FIRST);
         for (Path file : List.of(file(), lineages())) {

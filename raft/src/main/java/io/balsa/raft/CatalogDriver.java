@@ -270,7 +270,10 @@ final class CatalogDriver implements CatalogHost, FallibleTask, MemberMessages.R
     public void send(NodeId to, byte[] message) {
         if (message.length > MemberMessages.MAX_BYTES) {
             // An exception would keep the catalog from its other groups.
-            failed("*", new IllegalStateException("a group remembers too many former replicas, or the cluster too many former hosts; recreate it"));
+            failed(
+                    "*",
+                    new IllegalStateException(
+                            "a group remembers too many former replicas, or the cluster too many former hosts; recreate it"));
         } else {
             transports.memberMessages().send(TOPIC, to, message);
         }

@@ -47,6 +47,7 @@ public final class GossipMap {
     private final GossipNode node;
     private final long run;
     private final MapReplica replica;
+    private final DepartedCache departed = new DepartedCache();
     private final PendingRequests pending;
     private final long startNanos = System.nanoTime();
     /** What readers see: the versions that count. */
@@ -363,11 +364,17 @@ public final class GossipMap {
     }
 
     void connected(NodeId peer) {
+        departed.forget(peer);
         replica.connected(peer);
     }
 
     void disconnected(NodeId peer) {
+        departed.forget(peer);
         replica.disconnected(peer);
+    }
+
+    Optional<MapMessage> decode(NodeId from, byte[] bytes) throws MalformedMessageException {
+        return MapCodec.decode(bytes, from, departed);
     }
 
     void receive(NodeId from, MapMessage message) {
@@ -422,8 +429,9 @@ public final class GossipMap {
         Compression.Packed packedUpdates = null;
         for (MapReplica.Outgoing outgoing : replica.takeMessages()) {
             MapMessage message = outgoing.message();
-            Compression.Packed packed =
-                    message == updates ? packedUpdates : node.compression().pack(MapCodec.encode(message));
+            Compression.Packed packed = message == updates
+                    ? packedUpdates
+                    : node.compression().pack(MapCodec.encode(message, outgoing.to(), departed));
             if (message instanceof MapMessage.Updates) {
                 updates = message;
                 packedUpdates = packed;

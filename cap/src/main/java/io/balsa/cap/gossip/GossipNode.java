@@ -401,8 +401,9 @@ public final class GossipNode implements AutoCloseable {
                 // Older versions send larger updates. The parts of the map are smaller.
                 map.receive(from, new MapMessage.TooFar());
             } else {
-                MapMessage message = MapCodec.decode(arrived.message().unpack());
-                if (message instanceof MapMessage.Digest digest) {
+                Optional<MapMessage> message =
+                        map.decode(from, arrived.message().unpack());
+                if (message.orElse(null) instanceof MapMessage.Digest digest) {
                     // Earlier versions do not say their clock, but the time of their last write.
                     long now = wallMillis.getAsLong();
                     long theirs = digest.wallMillis() > 0
@@ -410,7 +411,7 @@ public final class GossipNode implements AutoCloseable {
                             : Math.max(now, digest.time().millis());
                     problems.compareClocks(from, theirs - now);
                 }
-                map.receive(from, message);
+                message.ifPresent(decoded -> map.receive(from, decoded));
             }
         } catch (MalformedMessageException e) {
             problems.report(from, "it sent " + e.getMessage());

@@ -24,14 +24,20 @@ public final class MapCodec {
     private static final List<MapMessage.Purpose> PURPOSES_BY_CODE =
             List.of(MapMessage.Purpose.CONFIRM, MapMessage.Purpose.ASK, MapMessage.Purpose.ASK_BACK);
 
-    /** The most runs of nodes in one message. Runs that have ended are joined, so there are few. */
-    private static final int MAX_RUNS = 4_096;
+    /** The most runs of nodes in one message. It allows two for each ID that a cluster can have removed. */
+    private static final int MAX_RUNS = 1 << 17;
 
     private MapCodec() {}
 
     /** The bytes of a message. */
     public static byte[] encode(MapMessage message) {
-        return new Writer().write(message).toByteArray();
+        return new Writer(new DepartedCache(), List.of()).write(message).build().toByteArray();
+    }
+
+    /** Leaves out the entries that the receiver has cached. */
+    static byte[] encode(MapMessage message, NodeId to, DepartedCache cache) {
+        MapFrame.Builder frame = new Writer(cache, cache.listedBy(to)).write(message);
+        return frame.addAllCachedDeparted(cache.listed()).build().toByteArray();
     }
 
     /**
@@ -40,8 +46,22 @@ public final class MapCodec {
      * @throws MalformedMessageException if the bytes are no message
      */
     public static MapMessage decode(byte[] bytes) throws MalformedMessageException {
+        return new Reader(parse(bytes), new DepartedCache())
+                .read()
+                .orElseThrow(() -> new MalformedMessageException("an unknown fingerprint of departed nodes"));
+    }
+
+    /** Empty if the message needs entries that are no longer cached. It counts as lost, and this node's next frame corrects the sender. */
+    static Optional<MapMessage> decode(byte[] bytes, NodeId from, DepartedCache cache)
+            throws MalformedMessageException {
+        MapFrame frame = parse(bytes);
+        cache.received(from, frame.getCachedDepartedList());
+        return new Reader(frame, cache).read();
+    }
+
+    private static MapFrame parse(byte[] bytes) throws MalformedMessageException {
         try {
-            return new Reader(MapFrame.parseFrom(bytes)).read();
+            return MapFrame.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedMessageException("bytes that are no Protobuf message: " + e.getMessage());
         }
@@ -50,8 +70,15 @@ public final class MapCodec {
     private static final class Writer {
         private final MapFrame.Builder frame = MapFrame.newBuilder();
         private final Map<Replica, Integer> runs = new HashMap<>();
+        private final DepartedCache cache;
+        private final List<Long> cachedByReceiver;
 
-        MapFrame write(MapMessage message) {
+        Writer(DepartedCache cache, List<Long> cachedByReceiver) {
+            this.cache = cache;
+            this.cachedByReceiver = cachedByReceiver;
+        }
+
+        MapFrame.Builder write(MapMessage message) {
             if (message instanceof MapMessage.Digest digest) {
                 frame.setDigest(MapFrame.Digest.newBuilder()
                         .setPurpose(PURPOSES_BY_CODE.indexOf(digest.purpose()))
@@ -95,7 +122,7 @@ public final class MapCodec {
             } else {
                 throw new IllegalArgumentException("a message of an unknown kind: " + message);
             }
-            return frame.build();
+            return frame;
         }
 
         private int run(Replica replica) {
@@ -110,7 +137,13 @@ public final class MapCodec {
 
         private MapFrame.Vector vector(VersionVector vector) {
             MapFrame.Vector.Builder written = MapFrame.Vector.newBuilder();
-            vector.forEach((replica, number) -> written.addRuns(run(replica)).addNumbers(number));
+            cache.add(vector);
+            VersionVector explicit = vector;
+            if (cachedByReceiver.contains(vector.departedFingerprint())) {
+                written.setDeparted(vector.departedFingerprint());
+                explicit = vector.withoutDeparted();
+            }
+            explicit.forEach((replica, number) -> written.addRuns(run(replica)).addNumbers(number));
             return written.build();
         }
 
@@ -136,9 +169,12 @@ public final class MapCodec {
     private static final class Reader {
         private final MapFrame frame;
         private final List<Replica> runs = new ArrayList<>();
+        private final DepartedCache cache;
+        private boolean hasCacheMiss;
 
-        Reader(MapFrame frame) throws MalformedMessageException {
+        Reader(MapFrame frame, DepartedCache cache) throws MalformedMessageException {
             this.frame = frame;
+            this.cache = cache;
             require(frame.getNodesCount() == frame.getRunsCount(), "another number of nodes than of their runs");
             require(frame.getNodesCount() <= MAX_RUNS, "more than " + MAX_RUNS + " runs of nodes");
             for (int i = 0; i < frame.getNodesCount(); i++) {
@@ -155,7 +191,12 @@ public final class MapCodec {
             }
         }
 
-        MapMessage read() throws MalformedMessageException {
+        Optional<MapMessage> read() throws MalformedMessageException {
+            MapMessage message = message();
+            return hasCacheMiss ? Optional.empty() : Optional.of(message);
+        }
+
+        private MapMessage message() throws MalformedMessageException {
             return switch (frame.getMessageCase()) {
                 case DIGEST -> digest(frame.getDigest());
                 case UPDATES -> {
@@ -222,10 +263,15 @@ public final class MapCodec {
         private VersionVector vector(MapFrame.Vector vector) throws MalformedMessageException {
             require(vector.getRunsCount() == vector.getNumbersCount(), "another number of runs than of writes");
             require(vector.getRunsCount() <= runs.size(), "a run of a node twice");
-            VersionVector read = VersionVector.EMPTY;
+            List<Dot> dots = new ArrayList<>(vector.getRunsCount());
             for (int i = 0; i < vector.getRunsCount(); i++) {
-                read = read.with(dot(vector.getRuns(i), vector.getNumbers(i)));
+                dots.add(dot(vector.getRuns(i), vector.getNumbers(i)));
             }
+            Optional<VersionVector> departed =
+                    vector.hasDeparted() ? cache.find(vector.getDeparted()) : Optional.of(VersionVector.EMPTY);
+            hasCacheMiss |= departed.isEmpty();
+            VersionVector read = departed.orElse(VersionVector.EMPTY).withAll(dots);
+            cache.add(read);
             return read;
         }
 

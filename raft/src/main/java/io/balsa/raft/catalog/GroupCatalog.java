@@ -113,7 +113,8 @@ public final class GroupCatalog {
     /** The groups that have or are getting a member on a host. */
     List<Name> namesOn(NodeId member) {
         return names().stream()
-                .filter(name -> name.known.phase() != Phase.DELETED && name.known.hosts().contains(member))
+                .filter(name -> name.known.phase() != Phase.DELETED
+                        && name.known.hosts().contains(member))
                 .toList();
     }
 

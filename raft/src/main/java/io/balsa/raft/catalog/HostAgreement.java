@@ -254,8 +254,8 @@ final class HostAgreement {
 
     private void report(Set<NodeId> peers) {
         if (!isRejected()) {
-            byte[] message = ReportBytes.encode(HEADER + "\n" + Roster.encodeIds(synced) + "\n" + Roster.encodeIds(wanted(peers)) + "\n"
-                            + String.join("\n", roster.encode()));
+            byte[] message = ReportBytes.encode(HEADER + "\n" + Roster.encodeIds(synced) + "\n"
+                    + Roster.encodeIds(wanted(peers)) + "\n" + String.join("\n", roster.encode()));
             peers.forEach(peer -> host.send(peer, message));
         }
     }

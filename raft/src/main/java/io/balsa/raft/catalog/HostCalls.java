@@ -410,8 +410,8 @@ public final class HostCalls {
             boolean begin() {
                 Set<NodeId> senders = catalog.roundTrips.caughtUp(catalog.hosts.senders(), roundTrip);
                 // Earlier versions never report that, and neither do hosts with another group under one of the names.
-                boolean hadTime =
-                        timeout.isLastTick() && HostsView.of(catalog).whyIncomplete().isEmpty();
+                boolean hadTime = timeout.isLastTick()
+                        && HostsView.of(catalog).whyIncomplete().isEmpty();
                 return require(hadTime || catalog.isQuorum(senders), catalog.whyNoQuorum(senders));
             }
 

@@ -231,7 +231,9 @@ final class Introductions {
                                 + commands.wayBack(peer)));
             case TOO_MANY ->
                 Optional.of(new Objection(
-                        HelloReply.Verdict.UNKNOWN_NODE, "too many servers that are not members have connected to node " + self.nodeId() + "; stop what starts them under new names, and restart that node"));
+                        HelloReply.Verdict.UNKNOWN_NODE,
+                        "too many servers that are not members have connected to node " + self.nodeId()
+                                + "; stop what starts them under new names, and restart that node"));
             case NOT_SAVED ->
                 Optional.of(new Objection(
                         HelloReply.Verdict.UNKNOWN_NODE,

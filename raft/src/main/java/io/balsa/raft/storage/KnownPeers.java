@@ -243,7 +243,10 @@ public final class KnownPeers {
 
     private boolean isFull() {
         return directories.size() >= MAX_STRANGERS
-                && directories.keySet().stream().filter(id -> !exempt.contains(id)).count() >= MAX_STRANGERS;
+                && directories.keySet().stream()
+                                .filter(id -> !exempt.contains(id))
+                                .count()
+                        >= MAX_STRANGERS;
     }
 
     /** Exempts current or former members from the limit behind {@link Verdict#TOO_MANY}. */
@@ -256,7 +259,8 @@ public final class KnownPeers {
      * the disk; see {@link #save}.
      */
     public synchronized void forgetMarks(Collection<NodeId> removed) {
-        removed.forEach(peer -> directories.computeIfPresent(peer, (id, known) -> new Known(known.storeId(), List.of())));
+        removed.forEach(
+                peer -> directories.computeIfPresent(peer, (id, known) -> new Known(known.storeId(), List.of())));
     }
 
     /**

@@ -28,7 +28,8 @@ class AgedCatalogTest {
     private final Host second = cluster.start(N2, IDS, false);
 
     private void restartWithTombstones(Host host) {
-        byte[] entry = new CatalogEntry(Incarnation.tombstone(0), Optional.empty(), false, Configuration.EMPTY).encode();
+        byte[] entry =
+                new CatalogEntry(Incarnation.tombstone(0), Optional.empty(), false, Configuration.EMPTY).encode();
         IntStream.range(0, TOMBSTONES).forEach(i -> host.save("g" + i, entry));
         cluster.start(host.id, IDS, false);
     }
@@ -110,7 +111,8 @@ class AgedCatalogTest {
     @Test
     void aBurstMayMissOneTickPerCall() {
         cluster.partitioned.add(N1);
-        List<CompletableFuture<Void>> calls = IntStream.range(0, 50).mapToObj(i -> first.create("g" + i)).toList();
+        List<CompletableFuture<Void>> calls =
+                IntStream.range(0, 50).mapToObj(i -> first.create("g" + i)).toList();
 
         tickAfter(Duration.ofSeconds(14));
         assertThat(calls).noneMatch(CompletableFuture::isDone);
@@ -124,7 +126,9 @@ class AgedCatalogTest {
         cluster.tick(40);
         Roster roster = first.catalog.roster();
         for (int i = 0; i < 2_000; i++) {
-            roster = roster.with(NodeId.of("host-" + i), new Roster.Host(0, 3, Roster.State.REMOVED, "", "host-" + i + ".example:7000"));
+            roster = roster.with(
+                    NodeId.of("host-" + i),
+                    new Roster.Host(0, 3, Roster.State.REMOVED, "", "host-" + i + ".example:7000"));
         }
         first.catalog.hosts.change(roster);
 

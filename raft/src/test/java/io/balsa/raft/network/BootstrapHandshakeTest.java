@@ -101,7 +101,8 @@ class BootstrapHandshakeTest {
         group.start(new RecordingReceiver());
         Hello.Builder first = hello("x0");
         assertThat(greet(first).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);
-        List<NodeId> others = IntStream.range(0, 1024).mapToObj(i -> NodeId.of("x" + i)).toList();
+        List<NodeId> others =
+                IntStream.range(0, 1024).mapToObj(i -> NodeId.of("x" + i)).toList();
         others.stream().skip(1).forEach(other -> known.replace(other, "00"));
         assertThat(greet(hello("new")).getReason()).contains("too many servers that are not members");
         assertThat(greet(hello("learner")).getVerdict()).isEqualTo(HelloReply.Verdict.WELCOME);

@@ -1,8 +1,10 @@
 package io.balsa.cap.gossip.core;
 
 import io.balsa.raft.core.NodeId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -58,7 +60,7 @@ final class EndedRuns {
                 ? VersionVector.EMPTY
                 : leftOut.beyond(seen);
         Map<NodeId, Candidate> found = new HashMap<>();
-        VersionVector complete = VersionVector.EMPTY;
+        List<Dot> complete = new ArrayList<>();
         for (NodeId node : nodes(seen)) {
             Candidate before = candidates.get(node);
             // Further runs of the node do not matter: there may be a new one in each interval.
@@ -72,21 +74,27 @@ final class EndedRuns {
             Candidate now = new Candidate(last, ended, isSame ? before.intervals() + passed : 1);
             found.put(node, now);
             if (now.intervals() > INTERVALS) {
-                complete = complete.with(new Dot(last, VersionVector.ALL));
+                complete.add(new Dot(last, VersionVector.ALL));
             }
         }
         candidates = found;
         peers.values().forEach(peer -> peer.isHeard = false);
-        return complete;
+        return VersionVector.EMPTY.withAll(complete);
     }
 
     private static boolean isGivenUp(MapPeer peer, VersionVector ended) {
         return ended.size() > MOST_RUNS && !peer.isConnected;
     }
 
-    private static Set<NodeId> nodes(VersionVector seen) {
+    /** The nodes that may have runs to join. A departed one has none, unless some of its writes are not final yet. */
+    private Set<NodeId> nodes(VersionVector seen) {
         Set<NodeId> nodes = new HashSet<>();
-        seen.forEach((run, number) -> nodes.add(run.node()));
+        seen.withoutDeparted().forEach((run, number) -> nodes.add(run.node()));
+        for (Replica run : index.runs()) {
+            if (seen.get(run) != VersionVector.ALL && seen.latestRun(run.node()) > 0) {
+                nodes.add(run.node());
+            }
+        }
         return nodes;
     }
 

@@ -55,11 +55,13 @@ final class MapBacklog {
      * for a first report, and for that of each connected member, since some may be empty themselves.
      */
     boolean isPending(VersionVector seen, Map<NodeId, MapPeer> peers, long nowMillis) {
+        owed.entrySet().removeIf(debt -> !peers.containsKey(debt.getKey()) || seen.containsAll(debt.getValue()));
+        awaitedUntilMillis.keySet().retainAll(peers.keySet());
         boolean hasReport = false;
         for (Map.Entry<NodeId, MapPeer> peer : peers.entrySet()) {
             if (peer.getValue().isConnected) {
                 Long untilMillis = awaitedUntilMillis.get(peer.getKey());
-                boolean hasAll = seen.containsAll(owed.getOrDefault(peer.getKey(), VersionVector.EMPTY));
+                boolean hasAll = !owed.containsKey(peer.getKey());
                 if (untilMillis == null ? !hasAll : nowMillis < untilMillis && !(hasAll && wasComplete)) {
                     return true;
                 }

@@ -2,6 +2,8 @@ package io.balsa.cap.gossip.core;
 
 import io.balsa.cap.gossip.core.MapMessage.Bucket;
 import io.balsa.cap.gossip.core.MapMessage.Item;
+import io.balsa.raft.core.NodeId;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -174,7 +176,14 @@ final class MapContent {
         keys.store(key, versions, nowMillis.getAsLong());
     }
 
-    void advance(Replica replica, VersionVector allAfter, long upTo) {
+    /** Counts the writes in between as seen, once those before them are. */
+    void advance(VersionVector after, VersionVector upTo) {
+        upTo.withoutDeparted().forEach((replica, number) -> advance(replica, after, number));
+        seen = seen.merge(upTo.departed()
+                .onlyIf(run -> run.run() == Replica.AFTER_THE_END || seen.containsAll(after.of(run.node()))));
+    }
+
+    private void advance(Replica replica, VersionVector allAfter, long upTo) {
         long after = allAfter.get(replica);
         if (upTo == VersionVector.ALL) {
             if (seen.containsAll(allAfter.of(replica.node()))) {
@@ -190,6 +199,16 @@ final class MapContent {
                 ahead.put(replica, new long[] {after, upTo});
             }
         }
+    }
+
+    void seeAll(VersionVector writes) {
+        writes.withoutDeparted().forEach(this::see);
+        seen = seen.merge(writes.departed());
+    }
+
+    /** See {@link MapReplica#setFormer}. */
+    void seeDeparted(Collection<NodeId> nodes) {
+        seen = seen.withAll(nodes.stream().map(DepartedRuns::left).toList());
     }
 
     void see(Replica replica, long number) {

@@ -255,7 +255,7 @@ public final class MapReplica {
      * learn that their earlier runs have ended.
      */
     public void setFormer(Collection<NodeId> former) {
-        former.forEach(node -> content.see(new Replica(node, Replica.AFTER_THE_END), 1));
+        content.seeDeparted(former);
     }
 
     /** A member can be reached from now on. */
@@ -384,7 +384,7 @@ public final class MapReplica {
             }
         } else if (message instanceof Updates updates) {
             if (mergeAll(updates.items())) {
-                updates.upTo().forEach((replica, number) -> content.advance(replica, updates.after(), number));
+                content.advance(updates.after(), updates.upTo());
             } else {
                 backlog.leftOut(from, updates.upTo());
             }
@@ -536,7 +536,7 @@ public final class MapReplica {
         VersionVector seenThere = comparisons.end();
         // This copy does not know which keys were removed there before, and so can't tell others.
         forgotten = forgotten.merge(seenThere);
-        seenThere.forEach(content::see);
+        content.seeAll(seenThere);
         peers.values().forEach(peer -> peer.awaitsConfirmation = peer.isConnected);
         comparisons.takeWaiting().forEach(member -> send(member, digest(Purpose.ASK)));
     }

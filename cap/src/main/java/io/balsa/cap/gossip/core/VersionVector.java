@@ -1,7 +1,12 @@
 package io.balsa.cap.gossip.core;
 
 import io.balsa.raft.core.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
@@ -9,23 +14,26 @@ import java.util.function.Predicate;
  * For each replica, up to which number its writes are meant. Immutable.
  *
  * <p>A replica that has ended writes nothing more. When all members have all of its writes, its entry becomes {@link #ALL}, which stands for
- * the earlier runs of its node, too. So a vector does not grow with each restart of a node.
+ * the earlier runs of its node, too. So a vector does not grow with each restart of a node. The entries of nodes that have left the
+ * cluster are kept apart, so that writes and comparisons do not visit them.
  */
 public final class VersionVector {
     /** The number that means all writes of a replica, and of the earlier runs of its node. */
     static final long ALL = Long.MAX_VALUE;
 
     /** No write at all. */
-    public static final VersionVector EMPTY = new VersionVector(new Replica[0], new long[0]);
+    public static final VersionVector EMPTY = new VersionVector(new Replica[0], new long[0], DepartedRuns.NONE);
 
-    /** Sorted. There are few, so arrays are quicker than maps. */
+    /** Sorted. No entry covers another, so only the first of a node can be {@link #ALL}. */
     private final Replica[] replicas;
 
     private final long[] numbers;
+    private final DepartedRuns departed;
 
-    private VersionVector(Replica[] replicas, long[] numbers) {
+    private VersionVector(Replica[] replicas, long[] numbers, DepartedRuns departed) {
         this.replicas = replicas;
         this.numbers = numbers;
+        this.departed = departed;
     }
 
     /** The writes of one replica up to this one. */
@@ -33,64 +41,91 @@ public final class VersionVector {
         return EMPTY.with(dot);
     }
 
+    /** The entries of nodes that have left the cluster, as far as they are final. */
+    public VersionVector departed() {
+        return departed.size() == 0 ? EMPTY : new VersionVector(EMPTY.replicas, EMPTY.numbers, departed);
+    }
+
+    /** All entries but the {@link #departed} ones. */
+    public VersionVector withoutDeparted() {
+        return departed.size() == 0 ? this : new VersionVector(replicas, numbers, DepartedRuns.NONE);
+    }
+
+    /** Identifies the {@link #departed} entries, on all nodes alike. */
+    public long departedFingerprint() {
+        return departed.fingerprint;
+    }
+
     /** The number of the last write of a replica, or 0. */
     public long get(Replica replica) {
-        for (int i = 0; i < replicas.length; i++) {
-            Replica other = replicas[i];
-            if (other.run() >= replica.run() && other.node().equals(replica.node())) {
-                if (other.run() == replica.run() || numbers[i] == ALL) {
-                    return numbers[i];
-                }
-            }
+        int at = ceiling(replica);
+        return isOf(replica.node(), at) && (replicas[at].run() == replica.run() || numbers[at] == ALL)
+                ? numbers[at]
+                : departed.get(replica);
+    }
+
+    private int ceiling(Replica replica) {
+        int at = Arrays.binarySearch(replicas, replica);
+        return at >= 0 ? at : -at - 1;
+    }
+
+    private boolean isOf(NodeId node, int at) {
+        return at < replicas.length && replicas[at].node().equals(node);
+    }
+
+    private List<Dot> entriesOf(NodeId node) {
+        List<Dot> entries = new ArrayList<>(departed.of(node));
+        for (int at = ceiling(new Replica(node, Long.MIN_VALUE)); isOf(node, at); at++) {
+            entries.add(new Dot(replicas[at], numbers[at]));
         }
-        return 0;
+        return entries;
+    }
+
+    private List<Dot> entries() {
+        List<Dot> entries = new ArrayList<>(size());
+        forEach((replica, number) -> entries.add(new Dot(replica, number)));
+        return entries;
     }
 
     /** The latest run of a node that has a write here, or 0. */
     long latestRun(NodeId node) {
         long latest = 0;
-        for (Replica replica : replicas) {
-            if (replica.node().equals(node)) {
-                latest = replica.run();
-            }
+        for (Dot entry : entriesOf(node)) {
+            latest = Math.max(latest, entry.replica().run());
         }
         return latest;
     }
 
     /** The entries of this vector that another does not have in full. */
     VersionVector beyond(VersionVector other) {
-        VersionVector beyond = EMPTY;
-        for (int i = 0; i < replicas.length; i++) {
-            if (other.get(replicas[i]) < numbers[i]) {
-                beyond = beyond.with(new Dot(replicas[i], numbers[i]));
-            }
-        }
+        return EMPTY.withAll(entriesBeyond(other));
+    }
+
+    private List<Dot> entriesBeyond(VersionVector other) {
+        List<Dot> beyond = withoutDeparted().entries();
+        beyond.addAll(departed.beyond(other.departed));
+        beyond.removeIf(other::contains);
         return beyond;
     }
 
     /** The entries of a run, and of the earlier runs of its node. */
     VersionVector upTo(Replica last) {
-        return onlyIf(replica -> replica.node().equals(last.node()) && replica.run() <= last.run());
+        return of(last.node()).onlyIf(replica -> replica.run() <= last.run());
     }
 
     /** The entries of one node. */
     VersionVector of(NodeId node) {
-        return onlyIf(replica -> replica.node().equals(node));
+        return EMPTY.withAll(entriesOf(node));
     }
 
     VersionVector onlyIf(Predicate<Replica> isKept) {
-        VersionVector kept = EMPTY;
-        for (int i = 0; i < replicas.length; i++) {
-            if (isKept.test(replicas[i])) {
-                kept = kept.with(new Dot(replicas[i], numbers[i]));
-            }
-        }
-        return kept;
+        List<Dot> kept = entries();
+        return kept.removeIf(entry -> !isKept.test(entry.replica())) ? EMPTY.withAll(kept) : this;
     }
 
     /** How many replicas have a write here. */
     int size() {
-        return replicas.length;
+        return replicas.length + departed.size();
     }
 
     /** Whether a write is among them. */
@@ -121,6 +156,11 @@ public final class VersionVector {
                 return false;
             }
         }
+        for (Dot entry : other.departed.beyond(departed)) {
+            if (!contains(entry)) {
+                return false;
+            }
+        }
         return true;
     }
 
@@ -129,12 +169,52 @@ public final class VersionVector {
         if (get(dot.replica()) >= dot.number()) {
             return this;
         }
-        if (dot.number() != ALL) {
-            return put(dot);
+        return coversNoOther(dot) ? put(dot) : rebuiltWith(List.of(dot));
+    }
+
+    private static boolean coversNoOther(Dot dot) {
+        return dot.number() != ALL && dot.replica().run() != Replica.AFTER_THE_END;
+    }
+
+    /** The same as {@link #with} for each dot, without copying the vector each time. */
+    public VersionVector withAll(List<Dot> dots) {
+        return switch (dots.size()) {
+            case 0 -> this;
+            case 1 -> with(dots.get(0));
+            default -> rebuiltWith(dots);
+        };
+    }
+
+    private VersionVector rebuiltWith(List<Dot> dots) {
+        List<Dot> all = withoutDeparted().entries();
+        List<Dot> finals = new ArrayList<>();
+        dots.forEach(dot -> (DepartedRuns.isFinal(dot) ? finals : all).add(dot));
+        DepartedRuns allDeparted = departed.with(finals);
+        all.sort(Comparator.reverseOrder());
+        Deque<Dot> kept = new ArrayDeque<>();
+        boolean coversDeparted = false;
+        for (Dot dot : all) {
+            if (allDeparted.get(dot.replica()) < dot.number() && (kept.isEmpty() || !covers(kept.getFirst(), dot))) {
+                kept.addFirst(dot);
+                // A node that hears of its own removal takes a still later run.
+                coversDeparted |= dot.replica().run() >= Replica.AFTER_THE_END
+                        && allDeparted.of(dot.replica().node()).stream().anyMatch(entry -> covers(dot, entry));
+            }
         }
-        return onlyIf(replica -> !replica.node().equals(dot.replica().node())
-                        || replica.run() > dot.replica().run())
-                .put(dot);
+        VersionVector others = new VersionVector(
+                kept.stream().map(Dot::replica).toArray(Replica[]::new),
+                kept.stream().mapToLong(Dot::number).toArray(),
+                DepartedRuns.NONE);
+        return new VersionVector(
+                others.replicas,
+                others.numbers,
+                coversDeparted ? allDeparted.onlyIf(entry -> !others.contains(entry)) : allDeparted);
+    }
+
+    private static boolean covers(Dot later, Dot earlier) {
+        return later.replica().node().equals(earlier.replica().node())
+                && (later.number() == ALL
+                        || later.replica().run() == earlier.replica().run());
     }
 
     private VersionVector put(Dot dot) {
@@ -142,7 +222,7 @@ public final class VersionVector {
         if (at >= 0) {
             long[] advanced = numbers.clone();
             advanced[at] = dot.number();
-            return new VersionVector(replicas, advanced);
+            return new VersionVector(replicas, advanced, departed);
         }
         int place = -at - 1;
         Replica[] moreReplicas = new Replica[replicas.length + 1];
@@ -153,7 +233,7 @@ public final class VersionVector {
         moreNumbers[place] = dot.number();
         System.arraycopy(replicas, place, moreReplicas, place + 1, replicas.length - place);
         System.arraycopy(numbers, place, moreNumbers, place + 1, replicas.length - place);
-        return new VersionVector(moreReplicas, moreNumbers);
+        return new VersionVector(moreReplicas, moreNumbers, departed);
     }
 
     /** The writes of both. */
@@ -161,14 +241,8 @@ public final class VersionVector {
         if (containsAll(other)) {
             return this;
         }
-        if (other.containsAll(this)) {
-            return other;
-        }
-        VersionVector merged = this;
-        for (int i = 0; i < other.replicas.length; i++) {
-            merged = merged.with(new Dot(other.replicas[i], other.numbers[i]));
-        }
-        return merged;
+        // Entries of departed nodes that are here already stay shared.
+        return departed.size() == 0 && other.containsAll(this) ? other : withAll(other.entriesBeyond(this));
     }
 
     /** Gives each replica that has a write here, with the number of the last one. */
@@ -176,18 +250,22 @@ public final class VersionVector {
         for (int i = 0; i < replicas.length; i++) {
             action.accept(replicas[i], numbers[i]);
         }
+        if (departed.size() > 0) {
+            departed.stream().forEach(entry -> action.accept(entry.replica(), entry.number()));
+        }
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof VersionVector vector
                 && Arrays.equals(replicas, vector.replicas)
-                && Arrays.equals(numbers, vector.numbers);
+                && Arrays.equals(numbers, vector.numbers)
+                && departed.fingerprint == vector.departed.fingerprint;
     }
 
     @Override
     public int hashCode() {
-        return 31 * Arrays.hashCode(replicas) + Arrays.hashCode(numbers);
+        return 31 * Arrays.hashCode(replicas) + Arrays.hashCode(numbers) + Long.hashCode(departed.fingerprint);
     }
 
     @Override

@@ -30,6 +30,11 @@ final class WriteIndex {
         });
     }
 
+    /** All runs that wrote to keys which are still here. */
+    Collection<Replica> runs() {
+        return keys.keySet();
+    }
+
     /** The runs of a node, up to one, that wrote to keys which are still here. */
     Collection<Replica> runs(NodeId node, long upTo) {
         return List.copyOf(keys.subMap(new Replica(node, 0), true, new Replica(node, upTo), true)

@@ -144,6 +144,8 @@
     <!-- The jars of test classes, which other modules' tests use. They are not published: see the profile release. -->
     <balsa.test.jar.phase>package</balsa.test.jar.phase>
     <balsa.test.jar.type>test-jar</balsa.test.jar.type>
+    <!-- When the jars of sources are built: before install, but after package, for which ./balsa waits. -->
+    <balsa.sources.phase>verify</balsa.sources.phase>
     <!-- Empty in modules that name an annotation processor. In the others, javac would run whichever it finds among the libraries. -->
     <balsa.annotation.processing>none</balsa.annotation.processing>
     <!-- Whether to leave out the checks of the sources. See the profile checks. -->
@@ -518,18 +520,30 @@
               <include>io/balsa/cap/availability/*Options.java</include>
               <include>io/balsa/cap/availability/*Strategy.java</include>
               <include>io/balsa/cap/availability/*Exception.java</include>
+              <include>io/balsa/cap/availability/RateLimit.java</include>
+              <include>io/balsa/cap/availability/RequestHealth.java</include>
               <include>io/balsa/cap/detection/DetectionOptions.java</include>
               <include>io/balsa/cap/detection/DetectionStrategy.java</include>
+              <include>io/balsa/cap/detection/PeerState.java</include>
               <include>io/balsa/cap/gossip/Compression.java</include>
               <include>io/balsa/cap/gossip/Copies.java</include>
               <include>io/balsa/cap/gossip/GossipLimits.java</include>
               <include>io/balsa/cap/gossip/core/MapOptions.java</include>
               <include>io/balsa/cap/gossip/core/MergeStrategy.java</include>
+              <include>io/balsa/cap/gossip/core/Synchronization.java</include>
+              <include>io/balsa/cap/gossip/core/Version.java</include>
+              <include>io/balsa/cap/gossip/core/Versions.java</include>
               <include>io/balsa/cap/map/**/*.java</include>
               <include>io/balsa/contracts/**/*.java</include>
               <include>io/balsa/discovery/**/*.java</include>
               <include>io/balsa/lock/**/*.java</include>
-              <include>io/balsa/simulation/**/*.java</include>
+              <include>io/balsa/simulation/*.java</include>
+              <include>io/balsa/simulation/state/DiskStateCheck.java</include>
+              <include>io/balsa/simulation/state/Seeds.java</include>
+              <include>io/balsa/simulation/state/Simulated.java</include>
+              <include>io/balsa/simulation/state/SimulationFailure.java</include>
+              <include>io/balsa/simulation/state/StateSimulation.java</include>
+              <include>io/balsa/simulation/history/*.java</include>
               <include>io/balsa/spring/**/*.java</include>
               <include>io/balsa/testing/**/*.java</include>
               <include>io/balsa/transaction/groups/**/*.java</include>
@@ -539,14 +553,20 @@
               <include>io/balsa/raft/adapter/LogStorageKind.java</include>
               <include>io/balsa/raft/client/*Exception.java</include>
               <include>io/balsa/raft/core/Configuration.java</include>
+              <include>io/balsa/raft/core/EntryType.java</include>
               <include>io/balsa/raft/core/LogEntry.java</include>
+              <include>io/balsa/raft/core/MemberProgress.java</include>
               <include>io/balsa/raft/core/MembershipChange.java</include>
               <include>io/balsa/raft/core/NodeId.java</include>
               <include>io/balsa/raft/core/Role.java</include>
               <include>io/balsa/raft/node/CompactionPolicy.java</include>
+              <include>io/balsa/raft/node/FailureCounts.java</include>
+              <include>io/balsa/raft/node/Leadership.java</include>
+              <include>io/balsa/raft/node/NodeFigures.java</include>
               <include>io/balsa/raft/node/RaftHost.java</include>
               <include>io/balsa/raft/node/RaftNode.java</include>
               <include>io/balsa/raft/node/RaftOptions.java</include>
+              <include>io/balsa/raft/node/RoleListener.java</include>
               <include>io/balsa/raft/port/CommandFailedException.java</include>
               <include>io/balsa/raft/port/Credentials.java</include>
               <include>io/balsa/raft/port/DiskState.java</include>
@@ -554,6 +574,12 @@
               <include>io/balsa/raft/port/Verifiable.java</include>
               <include>io/balsa/raft/port/Verification.java</include>
               <include>io/balsa/raft/port/NodeStatus.java</include>
+              <include>io/balsa/raft/port/CertificateLife.java</include>
+              <include>io/balsa/raft/port/ConnectionCounts.java</include>
+              <include>io/balsa/raft/port/Exclusion.java</include>
+              <include>io/balsa/raft/port/LeaderHint.java</include>
+              <include>io/balsa/raft/port/MemoryUse.java</include>
+              <include>io/balsa/raft/port/StateSize.java</include>
               <include>io/balsa/raft/port/ClusterHealth.java</include>
               <include>io/balsa/raft/port/Health.java</include>
               <include>io/balsa/raft/port/NodeServices.java</include>
@@ -571,21 +597,29 @@
               <include>io/balsa/statemachine/access/AccessEvent.java</include>
               <include>io/balsa/statemachine/access/AccessObserver.java</include>
               <include>io/balsa/statemachine/access/AuditLog.java</include>
+              <include>io/balsa/statemachine/access/Demand.java</include>
               <include>io/balsa/statemachine/access/Grant.java</include>
               <include>io/balsa/statemachine/access/Right.java</include>
               <include>io/balsa/statemachine/node/CoordinationNode.java</include>
               <include>io/balsa/statemachine/node/NodeMetrics.java</include>
+              <include>io/balsa/statemachine/node/NodeUser.java</include>
               <include>io/balsa/statemachine/session/**/*.java</include>
               <include>io/balsa/statemachine/tracing/**/*.java</include>
               <include>io/balsa/statemachine/transaction/**/*.java</include>
             </sourceFileIncludes>
             <sourceFileExcludes>
+              <exclude>io/balsa/discovery/config/*.java</exclude>
               <exclude>io/balsa/lock/observers/*.java</exclude>
               <exclude>io/balsa/lock/partition/*.java</exclude>
               <exclude>io/balsa/raft/CutTransport.java</exclude>
               <exclude>io/balsa/raft/LocalNodes.java</exclude>
               <exclude>io/balsa/raft/LocalGroup.java</exclude>
-              <exclude>io/balsa/simulation/state/CrashPoints.java</exclude>
+              <exclude>io/balsa/simulation/history/CounterexampleText.java</exclude>
+              <exclude>io/balsa/simulation/history/HistoryReader.java</exclude>
+              <exclude>io/balsa/simulation/history/KnownModel.java</exclude>
+              <exclude>io/balsa/simulation/history/TimelinePage.java</exclude>
+              <exclude>io/balsa/simulation/history/TransactionModel.java</exclude>
+              <exclude>io/balsa/simulation/history/TransactionState.java</exclude>
             </sourceFileExcludes>
             <!-- For the omitted types. Javadoc 17 crashes if it finds records on the source path instead. -->
             <additionalDependencies>
@@ -598,11 +632,45 @@
           </configuration>
           <executions>
             <execution>
-              <!-- For javadoc:aggregate in scripts/release: one site for all artifacts. -->
+              <!-- For javadoc:aggregate: one site for all artifacts. -->
               <id>default-cli</id>
               <configuration>
                 <overview>${maven.multiModuleProjectDirectory}/docs/internals/javadoc-overview.html</overview>
-                <skippedModules>balsa-backends,balsa-server,balsa-test-rules</skippedModules>
+                <skippedModules>balsa-backends,balsa-server,balsa-test-rules,balsa-bench,balsa-examples,balsa-example-spring-boot</skippedModules>
+                <groups>
+                  <group>
+                    <title>Locks and elections</title>
+                    <packages>io.balsa.lock*</packages>
+                  </group>
+                  <group>
+                    <title>Sessions and embedded nodes</title>
+                    <packages>io.balsa.statemachine*</packages>
+                  </group>
+                  <group>
+                    <title>Service discovery</title>
+                    <packages>io.balsa.discovery*</packages>
+                  </group>
+                  <group>
+                    <title>Replicated state</title>
+                    <packages>io.balsa.raft*</packages>
+                  </group>
+                  <group>
+                    <title>Transactions and sagas</title>
+                    <packages>io.balsa.transaction*</packages>
+                  </group>
+                  <group>
+                    <title>Network partitions</title>
+                    <packages>io.balsa.cap*</packages>
+                  </group>
+                  <group>
+                    <title>Spring</title>
+                    <packages>io.balsa.spring*</packages>
+                  </group>
+                  <group>
+                    <title>Testing</title>
+                    <packages>io.balsa.testing*:io.balsa.simulation*:io.balsa.contracts*</packages>
+                  </group>
+                </groups>
                 <additionalDependencies>
                   <dependency>
                     <groupId>io.balsa</groupId>
@@ -868,10 +936,36 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- An IDE reads the Javadoc from the installed sources. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>${balsa.sources.phase}</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <skipSource>${maven.deploy.skip}</skipSource>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- For users who install the artifacts: compiles no tests. -->
+      <id>jars</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <balsa.test.jar.phase>none</balsa.test.jar.phase>
+        <balsa.test.jar.type>pom</balsa.test.jar.type>
+      </properties>
+    </profile>
     <profile>
       <!-- For contributors and CI: compiler warnings, Error Prone, formatting and forbidden calls. -->
       <id>checks</id>
@@ -964,6 +1058,7 @@
         <maven.test.skip>true</maven.test.skip>
         <balsa.test.jar.phase>none</balsa.test.jar.phase>
         <balsa.test.jar.type>pom</balsa.test.jar.type>
+        <balsa.sources.phase>package</balsa.sources.phase>
       </properties>
       <build>
         <plugins>
@@ -988,18 +1083,6 @@
                     </resource>
                   </resources>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.port.NodeStatus;
 import io.balsa.server.support.Repository;
 import java.io.File;
 import java.io.IOException;
@@ -23,11 +24,22 @@ class JavadocTypesTest {
     private static final Set<String> HOMONYMS = Set.of("Clock", "Host", "Retry", "Version");
 
     private final String pom = text("pom.xml");
+    private final Predicate<String> isInJavadoc =
+            filesOf("sourceFileIncludes").and(filesOf("sourceFileExcludes").negate());
+
+    @Test
+    void javadocHasTheTypesInNodeStatus() {
+        List<String> files = Stream.of(NodeStatus.class.getRecordComponents())
+                .flatMap(component ->
+                        find("(io\\.balsa[\\w.]+)", component.getGenericType().getTypeName()))
+                .map(type -> type.replace('.', '/') + ".java")
+                .toList();
+
+        assertThat(files).contains("io/balsa/raft/port/LeaderHint.java").allMatch(isInJavadoc);
+    }
 
     @Test
     void javadocHasTheTypesThatTheManualNames() throws IOException {
-        Predicate<String> isInJavadoc =
-                filesOf("sourceFileIncludes").and(filesOf("sourceFileExcludes").negate());
         Set<String> named = namesInManual();
         Set<String> documented = new HashSet<>();
         Set<String> omitted = new TreeSet<>();

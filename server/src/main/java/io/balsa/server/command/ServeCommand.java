@@ -111,7 +111,7 @@ public final class ServeCommand implements Callable<Integer> {
                 Monitoring monitoring = NodeStart.openMonitoring(config);
                 AuditLog audit = NodeStart.openAuditLog(config);
                 ServerTracing tracing = ServerTracing.open(config);
-                CapStart cap = new CapStart(config.cap())) {
+                CapStart cap = new CapStart(config.cap(), config.capKeys())) {
             CoordinationNode node = NodeStart.start(config, absentFounders, cap, audit, tracing.ofNode());
             try {
                 node.services().register(FallibleTask.PREFIX + "trace export", tracing);

@@ -13,6 +13,9 @@ import java.util.TreeMap;
  * Replication} for its term.
  */
 final class Replication {
+    /** No follower can make its leader send heartbeats faster than this, also if it reports no election timeout. */
+    private static final long MIN_SHORTENED_HEARTBEAT_MILLIS = 200;
+
     /**
      * The bytes in flight to one follower are limited to this many full messages. That keeps a network busy. More would fill
      * the memory while a follower catches up, and would delay heartbeats while the leader reads the entries.
@@ -431,7 +434,7 @@ final class Replication {
      * it, which would leave its state stale.
      */
     private long millisUntilHeartbeat() {
-        long next = roundBeganMillis + server.options.heartbeatMillis() - server.nowMillis;
+        long next = roundBeganMillis + heartbeatMillis() - server.nowMillis;
         for (Progress progress : followers.values()) {
             next = Math.min(
                     next,
@@ -439,6 +442,13 @@ final class Replication {
                             server.log.lastIndex(), server.noticeDelayMillis, server.nowMillis));
         }
         return next;
+    }
+
+    /** While longer timeouts are rolled out, a follower with the old ones would lose its leader between two heartbeats. */
+    private long heartbeatMillis() {
+        return Math.min(
+                server.options.heartbeatMillis(),
+                Math.max(MIN_SHORTENED_HEARTBEAT_MILLIS, lease.shortestTimeoutMillis() / 2));
     }
 
     long millisUntilTimeout() {

@@ -28,6 +28,9 @@ public final class HealthVerdict {
     /** A leader hears from each follower several times within this time. */
     public static final long SILENT_MILLIS = 2_000;
 
+    /** With rarer heartbeats, health and membership changes would take an idle follower for a silent one. */
+    public static final long MAX_HEARTBEAT_MILLIS = SILENT_MILLIS / 2;
+
     /** A node applies so many entries within some milliseconds. A busy one is always a little behind. */
     private static final long NEARLY_ALL = 10_000;
 

@@ -8,6 +8,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotMetadata;
 import io.balsa.raft.health.Activities;
+import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.health.Part;
 import io.balsa.raft.health.Vitals;
 import io.balsa.raft.hosted.Checkpoints;
@@ -243,7 +244,7 @@ final class NodeMachinery {
                 new CoreOptions(
                         node.id,
                         initialMembers,
-                        options.heartbeatInterval().toMillis(),
+                        Math.min(options.heartbeatInterval().toMillis(), HealthVerdict.MAX_HEARTBEAT_MILLIS),
                         options.electionTimeout().toMillis(),
                         options.seed().orElseGet(() -> new SecureRandom().nextLong()),
                         limits.maxMessageBytes(),

@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,27 @@ class HeartbeatsTest {
                     .isTrue();
         }
         assertThat(sent / 2).isBetween(8L, 10L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, 1000", "500, 250", "100, 200"})
+    void heartbeatsFollowTheShortestElectionTimeout(long timeoutMillis, long intervalMillis) {
+        List<NodeId> ids = CoreCluster.ids(2);
+        CoreCluster mixed = new CoreCluster(
+                List.of(
+                        CoreOptions.of(ids.get(0), ids, 1_000, 10_000, 1),
+                        CoreOptions.of(ids.get(1), ids, 50, timeoutMillis, 2)),
+                new ClusterObserver() {});
+        mixed.servers().forEach(CoreServer::start);
+        mixed.elect("n1");
+        mixed.settle();
+        mixed.tick("n1", 1_000);
+        mixed.settle();
+
+        mixed.tick("n1", intervalMillis - 1);
+        assertThat(mixed.inFlight()).isEmpty();
+        mixed.tick("n1", 1);
+        assertThat(mixed.inFlight()).anyMatch(HeartbeatsTest::isHeartbeat);
     }
 
     @Test

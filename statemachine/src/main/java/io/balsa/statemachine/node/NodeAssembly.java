@@ -9,6 +9,7 @@ import io.balsa.raft.assembly.NodeSettings;
 import io.balsa.raft.assembly.OpenParts;
 import io.balsa.raft.client.ApplicationThreads;
 import io.balsa.raft.core.NodeId;
+import io.balsa.raft.health.HealthVerdict;
 import io.balsa.raft.health.HostMonitor;
 import io.balsa.raft.health.HostUsage;
 import io.balsa.raft.logging.Log;
@@ -88,6 +89,11 @@ final class NodeAssembly {
         NodeAssembly assembly = new NodeAssembly(description);
         // Checked before anything is opened.
         RaftOptions options = description.options.build();
+        if (options.heartbeatInterval().toMillis() > HealthVerdict.MAX_HEARTBEAT_MILLIS) {
+            LOG.warn(
+                    "network.heartbeat_interval has no effect above {} ms: with rarer heartbeats, idle followers would count as silent",
+                    HealthVerdict.MAX_HEARTBEAT_MILLIS);
+        }
         TransportLimits limits = transportLimits(description.rpcTimeout);
         Tls tls = Tls.openForNode(
                 description.tls, assembly.members.get(assembly.id).host());

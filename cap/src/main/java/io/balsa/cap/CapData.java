@@ -22,6 +22,7 @@ import io.balsa.discovery.backend.RegistryBackend;
 import io.balsa.raft.client.Futures;
 import io.balsa.raft.client.NotAppliedException;
 import io.balsa.raft.client.OutcomeUnknownException;
+import io.balsa.raft.logging.FallibleTask;
 import io.balsa.raft.port.MemberMessages;
 import io.balsa.raft.port.MemoryBudget;
 import io.balsa.raft.port.ReadConsistency;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * The maps and services with the strategy {@code ap} that a node keeps for clients in other processes, which use {@link CapClient}. Every
@@ -92,9 +94,22 @@ public final class CapData implements AutoCloseable {
      * @throws IllegalStateException if the library for the compression is missing
      */
     public static Optional<CapData> open(CoordinationNode node, CapOptions options) {
-        return isNeeded(options.rules())
-                ? Optional.of(new CapData(node.memberMessages(), new ClusterMembers(node), options, node.memory()))
-                : Optional.empty();
+        if (!isNeeded(options.rules())) {
+            return Optional.empty();
+        }
+        CapData data = new CapData(node.memberMessages(), new ClusterMembers(node), options, node.memory());
+        node.services().register(FallibleTask.PREFIX + "served maps", (FallibleTask)
+                () -> data.node().failure().or(data::isolation));
+        return Optional.of(data);
+    }
+
+    private Optional<String> isolation() {
+        String silent = entries.silentMembers().stream().map(Object::toString).collect(Collectors.joining(", "));
+        return silent.isEmpty()
+                ? Optional.empty()
+                : Optional.of("exchanges no maps with " + silent
+                        + ", so requests that need those copies time out; give all nodes the same"
+                        + " cap.strategy, cap.maps, cap.services and data_merge_strategy");
     }
 
     /** What clients call an entry. */

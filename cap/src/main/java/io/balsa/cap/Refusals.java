@@ -26,8 +26,8 @@ final class Refusals {
                 && count == Copies.ALL
                 && !state.unreachable().isEmpty()) {
             CapKey key = isWrite ? CapKey.WRITE_CONSISTENCY : CapKey.READ_CONSISTENCY;
-            return Optional.of("NoQuorum: " + key.path() + " is all, and node " + state.node() + " can't reach "
-                    + state.unreachable());
+            return Optional.of((state.hasQuorum() ? "" : "NoQuorum: ") + key.path() + " is all, and node "
+                    + state.node() + " can't reach " + state.unreachable());
         }
         return state.refusalOf(level, isWrite);
     }

@@ -49,6 +49,7 @@ public final class GossipMap {
     private final MapReplica replica;
     private final DepartedCache departed = new DepartedCache();
     private final PendingRequests pending;
+    private final SilentMapPeers silent;
     private final long startNanos = System.nanoTime();
     /** What readers see: the versions that count. */
     private final Map<String, List<Version>> present = new ConcurrentHashMap<>();
@@ -84,6 +85,7 @@ public final class GossipMap {
                 options,
                 node.wallMillis(),
                 new MapCapacity(decodedBytes, node.memory().maxRemovedBytes(limits.maxBytes()), this::isFullForMerges));
+        silent = new SilentMapPeers(options.intervalMillis());
         pending = new PendingRequests(names, replica, node.callbacks());
     }
 
@@ -351,6 +353,11 @@ public final class GossipMap {
         pending.addWrite(key, copies, future, deadlineNanos());
     }
 
+    /** The members that have been connected for an interval, and have sent nothing that this map accepts. Never blocks. */
+    public List<NodeId> silentMembers() {
+        return silent.among(node.members());
+    }
+
     /** How often {@link #tick} is to be called. */
     long tickNanos() {
         return TimeUnit.MILLISECONDS.toNanos(options.intervalMillis()) / 4;
@@ -366,11 +373,13 @@ public final class GossipMap {
     void connected(NodeId peer) {
         departed.forget(peer);
         replica.connected(peer);
+        silent.connected(peer);
     }
 
     void disconnected(NodeId peer) {
         departed.forget(peer);
         replica.disconnected(peer);
+        silent.disconnected(peer);
     }
 
     Optional<MapMessage> decode(NodeId from, byte[] bytes) throws MalformedMessageException {
@@ -379,11 +388,13 @@ public final class GossipMap {
 
     void receive(NodeId from, MapMessage message) {
         replica.receive(from, message);
+        silent.heard(from);
     }
 
     void tick(long nanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(nanos - startNanos);
         replica.tick(millis);
+        silent.tick(millis);
         tickListeners.forEach(listener -> listener.accept(millis));
         pending.expire(nanos);
     }
